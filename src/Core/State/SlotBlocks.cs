@@ -13,19 +13,22 @@ public sealed class SlotBlocks<T>
 
     private readonly List<T[]> _blocks = [];
 
+    /// <summary>The first of them, and in most sheets the only one: two steps nearer, each of which may miss the processor's caches.</summary>
+    private T[] _first = [];
+
     public int Count { get; private set; }
 
     internal int Blocks => _blocks.Count;
 
-    public ref T this[int slot] => ref _blocks[slot >> BlockShift][slot & (BlockSlots - 1)];
+    public ref T this[int slot] => ref (uint)slot < (uint)_first.Length ? ref _first[slot] : ref _blocks[slot >> BlockShift][slot & (BlockSlots - 1)];
 
     /// <summary>Adds an empty slot behind the last.</summary>
     public int Add()
     {
         if (Count == 0)
-            _blocks.Add(new T[FirstSlots]);
-        else if (Count == _blocks[0].Length && Count < BlockSlots)
-            _blocks[0] = Doubled(_blocks[0]);
+            _blocks.Add(_first = new T[FirstSlots]);
+        else if (Count == _first.Length && Count < BlockSlots)
+            _blocks[0] = _first = Doubled(_first);
         else if (Count == _blocks.Count * BlockSlots)
             _blocks.Add(new T[BlockSlots]);
         return Count++;
