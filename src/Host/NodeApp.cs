@@ -25,11 +25,12 @@ internal static class NodeApp
 #if PLANTED_BUGS
         AdvoCache.Core.Planted.Bug = Environment.GetEnvironmentVariable("ADVO_TEST_PLANTED_BUG");
 #endif
+        using var loops = new EventLoops(settings.EventLoops);
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { EnvironmentName = settings.Environment });
         builder.Logging.AddNodeConsole(settings);
         builder.Services.AddRoutingCore();
         builder.Services.AddSingleton<IHostLifetime, NoLifetime>();
-        builder.Services.AddSingleton<IConnectionListenerFactory, DirectTransport>();
+        builder.Services.AddSingleton<IConnectionListenerFactory>(new DirectTransport(loops));
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
         {
             kestrel.ListenOn(settings);
@@ -41,7 +42,7 @@ internal static class NodeApp
         await using var app = builder.Build();
         Announce(app.Logger, settings, warnings);
 
-        await using var node = new CacheNode(OptionsOf(settings), TimeProvider.System, app.Services.GetRequiredService<ILoggerFactory>());
+        await using var node = new CacheNode(OptionsOf(settings) with { Loops = loops }, TimeProvider.System, app.Services.GetRequiredService<ILoggerFactory>());
         using var passwords = new PasswordWorkers(settings.BcryptCost, new(node.Gossip, settings.ClusterSecret));
         var replicas = new ReplicaStream(TimeProvider.System, node.Clock);
         var idle = new IdleIndex(settings.IndexInterval, TimeProvider.System);
@@ -49,7 +50,7 @@ internal static class NodeApp
         using var deliveries = new Deliveries(ThreadTimer.Time("deliveries"), writers);
         var broadcaster = new Broadcaster(replicas, idle, deliveries);
         var services = new ConnectionServices(settings, node, broadcaster, passwords, writers);
-        using var meter = new NodeMeter(services);
+        using var meter = new NodeMeter(services, loops);
         using var metrics = new MetricsEndpoint(app.Services, meter, settings.Node);
         Map(app, services, metrics);
 

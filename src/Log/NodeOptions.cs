@@ -50,6 +50,9 @@ public sealed record NodeOptions
     /// <summary>How often the nodes compare the digests of a slice of their states; zero for never.</summary>
     public TimeSpan DigestInterval { get; init; } = TimeSpan.FromSeconds(60);
 
+    /// <summary>Those that serve the node's clients; they outlive it.</summary>
+    public EventLoops Loops { get; init; } = EventLoops.None;
+
     /// <summary>What nodes prove to each other on the node link.</summary>
     public required ReadOnlyMemory<byte> Secret { get; init; }
 

@@ -8,9 +8,9 @@ internal sealed class OneOfThree : IAsyncDisposable
 {
     private readonly ScratchFolder _folder = new();
 
-    private OneOfThree()
+    private OneOfThree(int loops)
     {
-        Options = OptionsOf("n1", _folder.Path);
+        Options = OptionsOf("n1", _folder.Path) with { Loops = new(loops) };
         Members = MemberDirectory.Open(Options);
         Peers = new(Members, Options.Secret);
         var store = new ReplicatedStore(Submissions, new(_folder.Child("snapshots"), long.MaxValue, Quiet.Logger), new(TimeProvider.System), Quiet.Logger);
@@ -30,9 +30,9 @@ internal sealed class OneOfThree : IAsyncDisposable
 
     internal RaftNode Raft { get; }
 
-    internal static async Task<OneOfThree> OpenAsync()
+    internal static async Task<OneOfThree> OpenAsync(int loops = 0)
     {
-        var node = new OneOfThree();
+        var node = new OneOfThree(loops);
         await node.Log.InitializeAsync(CancellationToken.None);
         return node;
     }
@@ -50,6 +50,7 @@ internal sealed class OneOfThree : IAsyncDisposable
     {
         await Raft.DisposeAsync();
         await Log.DisposeAsync();
+        Options.Loops.Dispose();
         _folder.Dispose();
     }
 }

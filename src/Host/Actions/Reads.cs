@@ -22,7 +22,7 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
         {
             if (isTouched)
                 node.Read((this, connection, batch), static (store, work) => work.Item1.TouchAll(store, work.connection, work.batch));
-            if (!await node.PassReadBarrierAsync())
+            if (!await node.PassReadBarrierAsync(batch.IsShort))
             {
                 RefuseFrom(0, connection, batch);
                 return;

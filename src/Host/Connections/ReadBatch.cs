@@ -8,6 +8,7 @@ internal sealed class ReadBatch
 {
     internal const int MaxReads = 256;
 
+    private const int FewReads = 4;
     private const int FirstBytes = 1024;
     private const int KeptBytes = 64 * 1024;
 
@@ -19,6 +20,9 @@ internal sealed class ReadBatch
     internal bool IsEmpty => _items.Count == 0;
 
     internal bool IsFull => _items.Count >= MaxReads;
+
+    /// <summary>A few gets, and no dump.</summary>
+    internal bool IsShort => _items.Count <= FewReads && _items.TrueForAll(static read => read.Action == RequestAction.Get);
 
     /// <summary>Whether any of them asks for more than this node's own state, and has no confirmation yet.</summary>
     internal bool NeedsConfirmation { get; private set; }

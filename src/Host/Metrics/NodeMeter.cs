@@ -15,7 +15,7 @@ internal sealed class NodeMeter : IDisposable
     private readonly ConnectionServices _services;
     private volatile Reading? _reading;
 
-    internal NodeMeter(ConnectionServices services)
+    internal NodeMeter(ConnectionServices services, AdvoCache.Log.EventLoops loops)
     {
         _services = services;
         Gauge("ready", "1: it takes writes and confirmed reads.", static now => now.Status.IsReady ? 1 : 0);
@@ -46,6 +46,7 @@ internal sealed class NodeMeter : IDisposable
         Counter("misses", "Gets here that found no key.", static now => now.Uses.Misses);
         Counter("slow_clients", "Clients that were cut off because too much waited for them.", _ => services.Counts.TooSlow);
         Counter("bcrypt.runs", "Passwords hashed here.", _ => services.Passwords.Runs);
+        _meter.CreateObservableCounter("advocache.event_loop.busy", () => loops.Busy.TotalSeconds, "s", "How long the threads that serve clients have worked, on average.");
     }
 
     public void Dispose() => _meter.Dispose();

@@ -69,6 +69,9 @@ public sealed record Settings
 
     public int MaxMessageBytes { get; init; } = 8 << 20;
     public int MaxConnections { get; init; } = 10_000;
+
+    /// <summary>The other processors are for what the loops hand on, and for the kernel.</summary>
+    public int EventLoops { get; init; } = Math.Clamp(System.Environment.ProcessorCount / 2, 1, 16);
     public long OutboxLimitBytes { get; init; } = 64L << 20;
     public int BcryptCost { get; init; } = 10;
 

@@ -99,6 +99,9 @@ public static class SettingsTable
             (s, v) => s with { MaxMessageBytes = v }),
         Whole("ADVO_MAX_CONNECTIONS", 10_000, 1, 1_000_000,
             "How many clients may be connected to this node.", (s, v) => s with { MaxConnections = v }),
+        Text("ADVO_EVENT_LOOPS", "", "empty, or a whole number from 0 to 256",
+            "How many threads serve the sockets of clients, on Linux; with 0 those of the .NET runtime do, as on other systems. Empty: one for every two processors, 16 at most.",
+            (s, text) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var loops) && loops <= 256 ? s with { EventLoops = loops } : null),
         Whole("ADVO_OUTBOX_LIMIT_BYTES", 64L << 20, 1L << 20, 1L << 30,
             "How many bytes may wait for one client that does not read before its connection is closed. "
                 + "When a quarter of ADVO_MAX_DATA_BYTES waits for all together, those who do not read go sooner.",

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Net.Sockets;
+using AdvoCache.Log;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -19,14 +20,14 @@ internal sealed class DirectConnection : ConnectionContext, IDirectStream, IDupl
     private readonly CancellationTokenSource _closed = new();
     private int _ended;
 
-    internal DirectConnection(Socket socket)
+    internal DirectConnection(Socket socket, EventLoops loops)
     {
         _socket = socket;
-        Stream = new NetworkStream(socket, ownsSocket: false);
-        Input = PipeReader.Create(Stream, new(leaveOpen: true));
-        Output = new SocketOutput(Stream);
         LocalEndPoint = socket.LocalEndPoint;
         RemoteEndPoint = socket.RemoteEndPoint;
+        Stream = loops.StreamOf(socket);
+        Input = PipeReader.Create(Stream, new(leaveOpen: true));
+        Output = new SocketOutput(Stream);
         ConnectionClosed = _closed.Token;
         Transport = this;
         Features.Set<IDirectStream>(this);
@@ -60,7 +61,6 @@ internal sealed class DirectConnection : ConnectionContext, IDirectStream, IDupl
     public override async ValueTask DisposeAsync()
     {
         End(linger: true);
-        await Stream.DisposeAsync();
         await base.DisposeAsync();
     }
 
@@ -72,12 +72,15 @@ internal sealed class DirectConnection : ConnectionContext, IDirectStream, IDupl
         {
             if (linger)
                 _socket.Shutdown(SocketShutdown.Both);
+            else
+                _socket.LingerState = new(enable: true, seconds: 0); // a reset: what the other end has not read is not kept for it
         }
         catch (SocketException)
         {
             // The other end was faster.
         }
         _socket.Dispose();
+        Stream.Dispose();
         _closed.Cancel();
     }
 }

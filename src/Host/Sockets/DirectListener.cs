@@ -1,11 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
+using AdvoCache.Log;
 using Microsoft.AspNetCore.Connections;
 
 namespace AdvoCache.Host.Sockets;
 
 /// <summary>Accepts connections of <see cref="DirectTransport"/>. A connection that fails while it is accepted ends no other.</summary>
-internal sealed class DirectListener(Socket socket) : IConnectionListener
+internal sealed class DirectListener(Socket socket, EventLoops loops) : IConnectionListener
 {
     /// <summary>While the process has no file descriptor left, accepting again at once would only burn a processor.</summary>
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromMilliseconds(10);
@@ -16,11 +17,12 @@ internal sealed class DirectListener(Socket socket) : IConnectionListener
     {
         while (true)
         {
+            Socket? accepted = null;
             try
             {
-                var accepted = await socket.AcceptAsync(cancellationToken);
+                accepted = await socket.AcceptAsync(cancellationToken);
                 accepted.NoDelay = true;
-                return new DirectConnection(accepted);
+                return new DirectConnection(accepted, loops);
             }
             catch (ObjectDisposedException)
             {
@@ -30,8 +32,9 @@ internal sealed class DirectListener(Socket socket) : IConnectionListener
             {
                 return null;
             }
-            catch (SocketException)
+            catch (Exception failed) when (failed is SocketException or IOException)
             {
+                accepted?.Dispose();
                 await Task.Delay(PauseAfterFailure, cancellationToken);
             }
         }

@@ -108,7 +108,7 @@ internal sealed class LinkClient : IReadRoute, IAsyncDisposable
         {
             if (_members.Table.Version != membersSeen)
                 await SendKnowsAsync(membersSeen = _members.Table.Version, token);
-            while (submissions.TakeUnsent() is { } parcel)
+            if (submissions.TakeUnsent() is { } parcel)
             {
                 await SendTouchesAsync(token);
                 message.ResetWrittenCount();
@@ -119,6 +119,7 @@ internal sealed class LinkClient : IReadRoute, IAsyncDisposable
                 await _socket.SendAsync(message.WrittenMemory, token);
                 if (message.Capacity > Parcel.KeptBytes)
                     message = new(FirstBytes);
+                submissions.Work.Raise(); // there may be more
             }
             await submissions.Work.WaitAsync(token);
         }

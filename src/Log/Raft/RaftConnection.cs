@@ -6,8 +6,8 @@ using System.Net.Sockets;
 namespace AdvoCache.Log;
 
 /// <summary>
-/// A TCP connection between two nodes that have proved themselves. It carries frames, a length of four bytes in front of each. One thread reads, and sleeps in
-/// the kernel meanwhile: that wakes it without the detour over the pool. Any thread writes, and none waits for that.
+/// A TCP connection between two nodes that have proved themselves. It carries frames, a length of four bytes in front of each. One thread reads at a time, and sleeps in
+/// the kernel meanwhile or is an event loop's: either wakes without the detour over the pool. Any thread writes, and none waits for that.
 /// </summary>
 internal sealed class RaftConnection : IDisposable
 {
@@ -35,9 +35,6 @@ internal sealed class RaftConnection : IDisposable
     /// <summary>The longest sleep.</summary>
     internal static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
 
-    /// <summary>Under load the next frame comes sooner than a processor that has gone to sleep wakes.</summary>
-    private static readonly TimeSpan AwakeFor = TimeSpan.FromMicroseconds(50);
-
     private readonly Socket _socket;
     private readonly CancellationTokenSource _closed = new();
     private readonly Lock _writing = new();
@@ -55,6 +52,9 @@ internal sealed class RaftConnection : IDisposable
         Prepare(_socket);
         Closed = _closed.Token;
     }
+
+    /// <summary>To be watched, not used.</summary>
+    internal Socket Socket => _socket;
 
     /// <summary>Cancelled when it has ended.</summary>
     internal CancellationToken Closed { get; }
@@ -115,6 +115,22 @@ internal sealed class RaftConnection : IDisposable
         }
         frame = default;
         return false;
+    }
+
+    /// <summary>Takes what has arrived of small frames without waiting; <see cref="HasNext"/> tells whether one is whole. False: the connection has ended. On Linux.</summary>
+    internal bool TryReceiveAtHand()
+    {
+        MakeRoom(LengthBytes);
+        try
+        {
+            var received = SocketCalls.Receive(_socket.SafeHandle, _buffer.AsSpan(_end));
+            _end += Math.Max(0, received);
+            return received != 0;
+        }
+        catch (Exception ended) when (ended is ObjectDisposedException or IOException)
+        {
+            return false;
+        }
     }
 
     /// <summary>Sends whole frames. What the kernel does not take at once goes out later; if the connection ends before, it is lost.</summary>
@@ -204,7 +220,7 @@ internal sealed class RaftConnection : IDisposable
                     return received > 0;
                 if (began == 0)
                     began = Stopwatch.GetTimestamp();
-                if (Stopwatch.GetElapsedTime(began) < AwakeFor)
+                if (Stopwatch.GetElapsedTime(began) < EventLoop.AwakeFor)
                     Thread.Yield();
                 else
                     _socket.Poll(maySleep?.Invoke() ?? LookEvery, SelectMode.SelectRead);

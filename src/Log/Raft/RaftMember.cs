@@ -12,6 +12,9 @@ namespace AdvoCache.Log;
 /// </summary>
 internal sealed class RaftMember(RaftNode raft, DurableLog log, RaftDialer dialer, string name, bool isRemote, TimeSpan electionTimeout) : IRaftClusterMember, IDisposable
 {
+    /// <summary>So often an answer is looked for within two election timeouts.</summary>
+    private const int MaxSilentLooks = 20;
+
     private readonly Lock _gate = new();
     private IRaftClusterMember.ReplicationState _state;
     private RaftSession? _session;
@@ -184,16 +187,21 @@ internal sealed class RaftMember(RaftNode raft, DurableLog log, RaftDialer diale
 
     /// <summary>Waits for an answer as long as the member says anything; what it was asked before may take it long.</summary>
     /// <exception cref="TimeoutException">It has said nothing for two election timeouts.</exception>
-    private async Task<RaftAnswer> HearAsync(RaftSession session, Task<RaftAnswer> answer, CancellationToken token)
+    internal async Task<RaftAnswer> HearAsync(RaftSession session, Task<RaftAnswer> answer, CancellationToken token)
     {
-        while (true)
+        // Looks are counted, not time: a process that was stopped has not listened meanwhile.
+        for (var silentLooks = 0; ;)
         {
-            var began = Environment.TickCount64;
-            await ((Task)answer).WaitAsync(2 * electionTimeout, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var heardAt = session.HeardAt;
+            await ((Task)answer).WaitAsync(2 * electionTimeout / MaxSilentLooks, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             token.ThrowIfCancellationRequested();
+            // A loop that its clients hold up must not cost the leadership.
+            if (!answer.IsCompleted)
+                session.Answers.StandIn();
             if (answer.IsCompleted)
                 return await answer;
-            if (session.HeardAt < began)
+            silentLooks = session.HeardAt == heardAt ? silentLooks + 1 : 0;
+            if (silentLooks == MaxSilentLooks)
                 throw new TimeoutException("It does not answer.");
         }
     }

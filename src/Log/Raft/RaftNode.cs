@@ -61,6 +61,9 @@ internal sealed class RaftNode : RaftCluster<RaftMember>
 
     internal Replication Replication { get; }
 
+    /// <summary>Where the answers of the others are read, if not on threads of their own.</summary>
+    internal EventLoop? Loop => _options.Loops.ForRaft;
+
     internal Succession Succession { get; }
 
     internal bool Leads => Leader is { IsRemote: false };

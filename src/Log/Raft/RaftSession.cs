@@ -45,7 +45,7 @@ internal sealed class RaftSession : IDisposable
     /// <summary>The last entry whose commit the member's clients wait for.</summary>
     private long _awaited;
 
-    /// <summary>The listener sleeps until the member says something.</summary>
+    /// <summary>The reader sleeps until the member says something.</summary>
     private bool _sleeps;
     private int _inFlight;
     private long _pushedAt;
@@ -65,8 +65,12 @@ internal sealed class RaftSession : IDisposable
         _member = member;
         _connection = connection;
         _farAway = farAway ?? RaftConnection.FarAway;
-        new Thread(Listen) { IsBackground = true, Name = "Raft to " + member.Name }.Start();
+        var name = "Raft to " + member.Name;
+        Answers = new(this, connection, raft.Loop, failure => raft.Lines.Unexpected(failure, name));
+        Answers.Start(name);
     }
+
+    internal AnswerReader Answers { get; }
 
     /// <summary>When the member said something last, in milliseconds of the system's clock since its start.</summary>
     internal long HeardAt => Volatile.Read(ref _heardAt);
@@ -78,8 +82,8 @@ internal sealed class RaftSession : IDisposable
     /// <summary>It follows, and its answer to an entry comes so soon that the next may wait for it.</summary>
     internal bool IsNear => _isNear && Volatile.Read(ref _followedTerm) != RaftMessage.NoTerm;
 
-    /// <summary>The next entry brings the news of a commit in time: nearby it waits for that itself, and elsewhere if no client of the member waits.</summary>
-    private bool NewsTravelsAlong => _inFlight > 0 && (_isNear || _told >= _awaited);
+    /// <summary>There is a next entry, and it brings the news of a commit in time: nearby it waits for that itself, and elsewhere if no client of the member waits.</summary>
+    private bool NewsTravelsAlong => _inFlight > 0 && (_isNear || _told >= _awaited) && _log.LastCommittedEntryIndex < _log.LastEntryIndex;
 
     private bool MayPush => _inFlight == 0 || (_inFlight < MaxInFlight && !(_isNear && _pushedAt == Environment.TickCount64));
 
@@ -140,6 +144,17 @@ internal sealed class RaftSession : IDisposable
         lock (_gate)
         {
             if (_sleeps && !NewsTravelsAlong && _followedTerm == term && _told < _log.LastCommittedEntryIndex)
+                TellNow();
+        }
+    }
+
+    /// <summary>For who has taken answers and will not look again: no news waits for a pause.</summary>
+    internal void TellWhatWaits()
+    {
+        lock (_gate)
+        {
+            _sleeps = true;
+            if (SendWaiting())
                 TellNow();
         }
     }
@@ -213,7 +228,7 @@ internal sealed class RaftSession : IDisposable
         if (MayPush && (_rounds.Count > 0 || _next <= _log.LastEntryIndex))
             TryPush(answer: null);
         var committed = _log.LastCommittedEntryIndex;
-        if (NewsTravelsAlong || _told >= committed)
+        if (_told >= committed || NewsTravelsAlong)
             return false;
         if (_told >= _awaited && Stopwatch.GetElapsedTime(_toldAt) < Pause)
             return true;
@@ -221,7 +236,8 @@ internal sealed class RaftSession : IDisposable
         return false;
     }
 
-    private TimeSpan MaySleep()
+    /// <summary>Sends what waits, and answers how long the reader may sleep before it asks again. Without the gate.</summary>
+    internal TimeSpan MaySleep()
     {
         lock (_gate)
         {
@@ -239,34 +255,20 @@ internal sealed class RaftSession : IDisposable
         _rounds.Clear();
     }
 
-    /// <summary>Takes the answers, and goes on with what they allow: entries are committed and applied on this thread. Without the gate.</summary>
-    private void Listen()
+    /// <summary>No more answers come. Without the gate.</summary>
+    internal void Ended()
     {
-        try
+        lock (_gate)
         {
-            Func<TimeSpan> maySleep = MaySleep;
-            while (_connection.TryRead(out var frame, maySleep: maySleep))
-                Heard(RaftAnswer.Read(frame.Span));
+            _isOver = true;
+            StopFollowing();
         }
-        catch (Exception failed)
-        {
-            _raft.Lines.Unexpected(failure: failed, where: Thread.CurrentThread.Name!);
-        }
-        finally
-        {
-            _connection.Dispose();
-            lock (_gate)
-            {
-                _isOver = true;
-                StopFollowing();
-            }
-            foreach (var question in _questions)
-                question.Fail();
-        }
+        foreach (var question in _questions)
+            question.Fail();
     }
 
-    /// <summary>Without the gate.</summary>
-    private void Heard(RaftAnswer answer)
+    /// <summary>Takes an answer, and goes on with what it allows: entries are committed and applied on this thread. Without the gate.</summary>
+    internal void Heard(RaftAnswer answer)
     {
         Volatile.Write(ref _heardAt, Environment.TickCount64);
         if (answer.Outcome is RaftOutcome.Wait)
@@ -299,7 +301,10 @@ internal sealed class RaftSession : IDisposable
         }
         finally
         {
-            if (commits)
+            // A loop hears and tells the other members first.
+            if (commits && EventLoop.IsCurrent)
+                EventLoop.Later(static log => ((DurableLog)log).Apply(), _log);
+            else if (commits)
                 _log.Apply();
         }
     }

@@ -14,10 +14,10 @@ internal sealed class ReadBarrier(ReplicatedStore store, Func<IReadRoute?> route
     private static readonly TimeSpan RetryAfter = TimeSpan.FromMilliseconds(10);
 
     private readonly Lock _gate = new();
-    private readonly Signal _wanted = new();
+    private readonly WorkSignal _wanted = new();
     private readonly SemaphoreSlim _slots = new(MaxUnderWay);
-    private readonly List<TaskCompletionSource<bool>> _underWay = new(MaxUnderWay);
-    private TaskCompletionSource<bool>? _next;
+    private readonly List<ReadGroup> _underWay = new(MaxUnderWay);
+    private ReadGroup? _next;
     private bool _isClosed;
     private bool _isOver;
     private long _confirmations;
@@ -26,10 +26,11 @@ internal sealed class ReadBarrier(ReplicatedStore store, Func<IReadRoute?> route
     internal long Confirmations => Volatile.Read(ref _confirmations);
 
     /// <summary>Completes when a read of this node's store is linearizable; false when no majority confirmed it in time.</summary>
-    internal Task<bool> PassAsync() => JoinAsync(isProbe: false);
+    /// <param name="isShort">What the caller does then takes microseconds.</param>
+    internal Task<bool> PassAsync(bool isShort = false) => JoinAsync(isShort, isProbe: false);
 
     /// <summary>The same, also while the barrier is closed.</summary>
-    internal Task<bool> ProbeAsync() => JoinAsync(isProbe: true);
+    internal Task<bool> ProbeAsync() => JoinAsync(isShort: false, isProbe: true);
 
     /// <summary>Fails those who wait, and who comes until it is opened again, at once.</summary>
     internal void Close()
@@ -38,8 +39,8 @@ internal sealed class ReadBarrier(ReplicatedStore store, Func<IReadRoute?> route
         {
             _isClosed = true;
             foreach (var batch in _underWay)
-                Answer(batch, false);
-            Answer(_next, false);
+                batch.Answer(false);
+            _next?.Answer(false);
             _next = null;
         }
     }
@@ -56,7 +57,7 @@ internal sealed class ReadBarrier(ReplicatedStore store, Func<IReadRoute?> route
         {
             while (true)
             {
-                await _wanted.WaitAsync(Timeout.InfiniteTimeSpan, token);
+                await _wanted.WaitAsync(token);
                 await _slots.WaitAsync(token);
                 var confirming = ConfirmAsync(token);
                 if (isNear())
@@ -68,36 +69,29 @@ internal sealed class ReadBarrier(ReplicatedStore store, Func<IReadRoute?> route
             lock (_gate)
             {
                 _isOver = token.IsCancellationRequested;
-                Answer(_next, false);
+                _next?.Answer(false);
                 _next = null;
             }
         }
     }
 
-    private Task<bool> JoinAsync(bool isProbe)
+    private Task<bool> JoinAsync(bool isShort, bool isProbe)
     {
         Task<bool> passed;
         lock (_gate)
         {
             if (_isOver || (_isClosed && !isProbe))
                 return Task.FromResult(false);
-            passed = (_next ??= new()).Task;
+            passed = (_next ??= new()).Join(isShort);
         }
         _wanted.Raise();
         return passed;
     }
 
-    /// <summary>All who wait go on one after the other on one thread of the pool: waking one for each would cost more than their answers take.</summary>
-    private static void Answer(TaskCompletionSource<bool>? batch, bool passed)
-    {
-        if (batch is not null)
-            ThreadPool.UnsafeQueueUserWorkItem(static answer => answer.batch.TrySetResult(answer.passed), (batch, passed), preferLocal: false);
-    }
-
     /// <summary>Confirms the reads that wait now.</summary>
     private async Task ConfirmAsync(CancellationToken token)
     {
-        TaskCompletionSource<bool>? batch;
+        ReadGroup? batch;
         lock (_gate)
         {
             (batch, _next) = (_next, null);
@@ -116,7 +110,7 @@ internal sealed class ReadBarrier(ReplicatedStore store, Func<IReadRoute?> route
                 if (batch is not null)
                     _underWay.Remove(batch);
             }
-            Answer(batch, passed);
+            batch?.Answer(passed);
             _slots.Release();
         }
     }

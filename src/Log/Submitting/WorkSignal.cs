@@ -2,7 +2,8 @@ namespace AdvoCache.Log;
 
 /// <summary>
 /// Wakes the one loop that waits for work; raising it many times before that waits wakes once. The loop can go on at once on the thread that
-/// raises, which saves waking another: worth it for a lone request, while for many the other thread takes several together.
+/// raises, which saves waking another: worth it for a lone request, while for many the other thread takes several together. Raised by an
+/// <see cref="EventLoop"/> it has both: it goes on there, behind the round.
 /// </summary>
 /// <param name="holdMs">How long a hold lasts at most, in milliseconds.</param>
 internal sealed class WorkSignal(long holdMs = WorkSignal.UsualHoldMs)
@@ -21,8 +22,10 @@ internal sealed class WorkSignal(long holdMs = WorkSignal.UsualHoldMs)
     /// <summary>Under the gate.</summary>
     private bool IsHeld => _heldUntil > 0 && Environment.TickCount64 - _heldAt < holdMs;
 
-    /// <summary>Wakes the loop. With <paramref name="here"/> it may run on this thread until it waits for something: hold no lock that it needs.</summary>
-    internal void Raise(bool here = false)
+    /// <summary>Wakes the loop.</summary>
+    /// <param name="here">It may run on this thread until it waits for something: hold no lock that it needs.</param>
+    /// <param name="isLarge">The work is too much for a thread that serves sockets, so it goes to the pool in any case.</param>
+    internal void Raise(bool here = false, bool isLarge = false)
     {
         TaskCompletionSource? waiter;
         lock (_gate)
@@ -36,10 +39,14 @@ internal sealed class WorkSignal(long holdMs = WorkSignal.UsualHoldMs)
             _waiter = null;
             _isRaised = waiter is null;
         }
-        if (here)
-            waiter?.SetResult();
-        else if (waiter is not null)
-            ThreadPool.UnsafeQueueUserWorkItem(static waiter => waiter.SetResult(), waiter, preferLocal: false);
+        if (waiter is null)
+            return;
+        if (isLarge)
+            ThreadPool.UnsafeQueueUserWorkItem(Complete, waiter, preferLocal: false);
+        else if (here && !EventLoop.IsCurrent)
+            waiter.SetResult();
+        else
+            EventLoop.Later(Complete, waiter);
     }
 
     /// <summary>
@@ -83,11 +90,21 @@ internal sealed class WorkSignal(long holdMs = WorkSignal.UsualHoldMs)
             if (_isRaised && !IsHeld)
             {
                 _isRaised = false;
-                return Task.CompletedTask;
+                return EventLoop.IsCurrent ? BehindTheRoundAsync() : Task.CompletedTask;
             }
             _waiter = waiter = new();
         }
         return token.CanBeCanceled ? WaitAsync(waiter, token) : waiter.Task;
+    }
+
+    private static void Complete(object waiter) => ((TaskCompletionSource)waiter).SetResult();
+
+    /// <summary>Other threads may always have more work, and the event loop would never get back to its sockets.</summary>
+    private static Task BehindTheRoundAsync()
+    {
+        var waiter = new TaskCompletionSource();
+        EventLoop.Later(Complete, waiter);
+        return waiter.Task;
     }
 
     private async Task WaitAsync(TaskCompletionSource waiter, CancellationToken token)

@@ -31,6 +31,7 @@ public sealed class MetricsTests(TunedNode tuned)
         Assert.Equal(1, Grown("advocache_evictions_total"));
         Assert.True(Grown("advocache_log_entries_total") > 0);
         Assert.True(Grown("advocache_commit_duration_seconds_count") > 0);
+        Assert.Equal(OperatingSystem.IsLinux(), Grown("advocache_event_loop_busy_seconds_total") > 0);
 
         double Grown(string name) => after[name] - before.GetValueOrDefault(name);
     }

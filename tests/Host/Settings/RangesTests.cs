@@ -56,6 +56,18 @@ public class RangesTests
             Assert.Equal(bytes, $"{loaded.Settings.MaxDataBytes}");
     }
 
+    [Theory]
+    [InlineData("-1", null)]
+    [InlineData("0", 0)]
+    [InlineData("256", 256)]
+    [InlineData("257", null)]
+    public void Event_loops_may_be_none_or_many(string text, int? taken)
+    {
+        var loaded = SettingsFolder.LoadWith(("ADVO_EVENT_LOOPS", text));
+
+        Assert.Equal(taken, loaded.Problems.Count == 0 ? loaded.Settings.EventLoops : null);
+    }
+
     [Fact]
     public void Without_a_limit_for_all_entries_it_is_a_part_of_the_memory()
         => Assert.InRange(SettingsFolder.LoadWith(("ADVO_MAX_DATA_BYTES", "")).Settings.MaxDataBytes, 1, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2);

@@ -9,10 +9,16 @@ internal static class ConnectedPair
 {
     internal static (RaftConnection Near, RaftConnection Far) Open()
     {
+        var (near, far) = Sockets();
+        return (new(new(near)), new(new(far)));
+    }
+
+    internal static (Socket Near, Socket Far) Sockets()
+    {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         socket.Connect(listener.LocalEndpoint);
-        return (new(new(socket)), new(new(listener.AcceptSocket())));
+        return (socket, listener.AcceptSocket());
     }
 }

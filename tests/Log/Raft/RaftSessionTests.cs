@@ -1,13 +1,15 @@
 using AdvoCache.Core;
 using AdvoCache.Log;
+using AdvoCache.Tests.Log.Polling;
 using AdvoCache.Tests.Support;
 
 namespace AdvoCache.Tests.Log.Raft;
 
 /// <summary>A leader's talk with one member, which these tests play, over a real socket.</summary>
-public sealed class RaftSessionTests : IAsyncLifetime
+public abstract class RaftSessionTests(int loops) : IAsyncLifetime
 {
     private OneOfThree _node = null!;
+    private RaftMember _known = null!;
     private RaftSession _session = null!;
     private RaftConnection _member = null!;
 
@@ -15,7 +17,7 @@ public sealed class RaftSessionTests : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        _node = await OneOfThree.OpenAsync();
+        _node = await OneOfThree.OpenAsync(loops);
         Connect(farAway: TimeSpan.MaxValue);
     }
 
@@ -150,6 +152,38 @@ public sealed class RaftSessionTests : IAsyncLifetime
         Assert.False(_session.TryPush(0));
     }
 
+    [Fact]
+    public async Task When_this_side_closes_nobody_waits_for_an_answer()
+    {
+        var asked = _session.AskAsync(new(RaftRequest.Vote, Term: 1, Index: 0, IndexTerm: 0, Committed: 0));
+        _session.Dispose();
+        await Assert.ThrowsAsync<IOException>(() => asked.WaitAsync(TimeSpan.FromSeconds(30)));
+    }
+
+    [Fact]
+    public async Task A_heartbeat_is_heard_while_a_client_holds_up_the_loop()
+    {
+        using var held = await HeldLoop.HoldAsync(_node.Options.Loops);
+        var asked = _session.AskAsync(new(RaftRequest.Append, Term: 0, Index: 0, IndexTerm: 0, Committed: 0));
+        Answer(Take());
+        Assert.True((await _known.HearAsync(_session, asked, CancellationToken.None)).IsAccepted);
+    }
+
+    /// <summary>Its clients would hear of a change only when the leader has told all its own.</summary>
+    [Fact]
+    public async Task The_slower_member_hears_of_the_last_commit_before_it_has_answered()
+    {
+        await FollowAsync(term: 0);
+        Propose();
+        Assert.True(_session.TryPush(0, awaited: 1));
+        _ = Take();
+        await Log.CommitAsync(1, CancellationToken.None);
+        _session.MaySleep();
+
+        var news = await Task.Run(() => _member.TryRead(out var frame) ? RaftMessage.Read(frame.Span) : default).WaitAsync(TimeSpan.FromSeconds(30));
+        Assert.Equal((RaftRequest.Tell, 1L), (news.Kind, news.Committed));
+    }
+
     /// <summary>A member whose log differs is met where the two still agree.</summary>
     [Fact]
     public async Task A_member_that_refuses_does_not_follow()
@@ -166,7 +200,8 @@ public sealed class RaftSessionTests : IAsyncLifetime
     {
         (var leader, _member) = ConnectedPair.Open();
         var dialer = new RaftDialer(_node.Peers, Quiet.Logger);
-        _session = new(_node.Raft, Log, new(_node.Raft, Log, dialer, "n2", isRemote: true, _node.Options.ElectionTimeout), leader, farAway);
+        _known = new(_node.Raft, Log, dialer, "n2", isRemote: true, _node.Options.ElectionTimeout);
+        _session = new(_node.Raft, Log, _known, leader, farAway);
     }
 
     private async Task FollowFromFarAwayAsync(long term)
@@ -212,3 +247,7 @@ public sealed class RaftSessionTests : IAsyncLifetime
         _member.Send(answer);
     }
 }
+
+public sealed class RaftSessionOnThreadTests() : RaftSessionTests(loops: 0);
+
+public sealed class RaftSessionOnLoopTests() : RaftSessionTests(loops: 1);

@@ -1,0 +1,157 @@
+using System.Diagnostics;
+using System.Net.Sockets;
+
+namespace AdvoCache.Log;
+
+/// <summary>
+/// One thread that serves many sockets in rounds: all that are ready, then what those have left for later, then who takes turns. So the requests of a round go into one entry, and its
+/// answers are written, without another thread being woken (docs/adr/0053). Invariant: it does not sleep while something is left for later.
+/// </summary>
+internal sealed class EventLoop : IDisposable
+{
+    /// <summary>A loop that was disposed notices it after this at the latest.</summary>
+    private static readonly TimeSpan LongestSleep = TimeSpan.FromSeconds(1);
+
+    /// <summary>Under load the next message comes sooner than a processor that has gone to sleep wakes.</summary>
+    internal static readonly TimeSpan AwakeFor = TimeSpan.FromMicroseconds(50);
+
+    /// <summary>A round that takes longer is interrupted for what would follow it.</summary>
+    private static readonly TimeSpan TurnsEvery = TimeSpan.FromMicroseconds(500);
+
+    [ThreadStatic]
+    private static EventLoop? _current;
+
+    private readonly Lock _gate = new();
+    private readonly Epoll _epoll = new();
+    private readonly Queue<(Action<object> Work, object State)> _later = new();
+    private volatile IWatcher?[] _byDescriptor = [];
+    private volatile ITurnTaker[] _turnTakers = [];
+    private volatile bool _isDisposed;
+    private long _busyTicks;
+
+    internal EventLoop(string name) => new Thread(Run) { IsBackground = true, Name = name }.UnsafeStart();
+
+    /// <summary>The one whose thread calls, if any.</summary>
+    internal static EventLoop? Current => _current;
+
+    /// <summary>Whether the calling thread is a loop's.</summary>
+    internal static bool IsCurrent => _current is not null;
+
+    /// <summary>What all its rounds have taken.</summary>
+    internal TimeSpan Busy => Stopwatch.GetElapsedTime(0, Volatile.Read(ref _busyTicks));
+
+    /// <summary>Has short work done soon, outside of the caller's locks: behind the round if the caller is a loop, and otherwise by the pool.</summary>
+    internal static void Later(Action<object> work, object state)
+    {
+        if (_current is { } loop)
+            loop._later.Enqueue((work, state));
+        else
+            ThreadPool.UnsafeQueueUserWorkItem(work, state, preferLocal: false);
+    }
+
+    /// <summary>Watches a socket until it is closed; <see cref="Forget"/> is to follow then, with the descriptor that this gives.</summary>
+    /// <exception cref="IOException">The system watches no more.</exception>
+    /// <exception cref="ObjectDisposedException">The socket is closed, or the loop has ended.</exception>
+    internal int Watch(Socket socket, Readiness interest, IWatcher watcher)
+    {
+        var descriptor = (int)socket.SafeHandle.DangerousGetHandle();
+        lock (_gate)
+        {
+            // Its descriptor may be another's by now.
+            ObjectDisposedException.ThrowIf(socket.SafeHandle.IsClosed, socket);
+            if (descriptor >= _byDescriptor.Length)
+                _byDescriptor = [.. _byDescriptor, .. new IWatcher?[descriptor + 1]];
+            _byDescriptor[descriptor] = watcher;
+            if (watcher is ITurnTaker taker)
+                _turnTakers = [.. _turnTakers, taker];
+        }
+        try
+        {
+            _epoll.Watch(socket.SafeHandle, interest);
+            return descriptor;
+        }
+        catch
+        {
+            Forget(descriptor, watcher);
+            throw;
+        }
+    }
+
+    internal void Forget(int descriptor, IWatcher watcher)
+    {
+        lock (_gate)
+        {
+            if (_byDescriptor[descriptor] == watcher)
+                _byDescriptor[descriptor] = null;
+            if (watcher is ITurnTaker taker)
+                _turnTakers = [.. _turnTakers.Except([taker])];
+        }
+    }
+
+    public void Dispose() => _isDisposed = true;
+
+    private void Run()
+    {
+        _current = this;
+        using (_epoll)
+        {
+            for (var maySleep = LongestSleep; !_isDisposed;)
+            {
+                var events = Wait(maySleep);
+                var began = Stopwatch.GetTimestamp();
+                maySleep = Serve(events, began);
+                Volatile.Write(ref _busyTicks, _busyTicks + Stopwatch.GetTimestamp() - began);
+            }
+        }
+    }
+
+    private int Wait(TimeSpan limit)
+    {
+        for (var began = Stopwatch.GetTimestamp(); limit > TimeSpan.Zero && Stopwatch.GetElapsedTime(began) < AwakeFor; Thread.Yield())
+        {
+            if (_epoll.Wait(TimeSpan.Zero) is > 0 and var events)
+                return events;
+        }
+        return _epoll.Wait(limit);
+    }
+
+    /// <summary>One round. Answers how long the loop may sleep behind it.</summary>
+    private TimeSpan Serve(int events, long began)
+    {
+        for (var number = 0; number < events; number++)
+        {
+            var (descriptor, readiness) = _epoll[number];
+            _byDescriptor[descriptor]?.Ready(readiness);
+            if (Stopwatch.GetElapsedTime(began) < TurnsEvery)
+                continue;
+            GiveTurns(mayBeReady: true);
+            began = Stopwatch.GetTimestamp();
+        }
+        return GiveTurns(mayBeReady: events == Epoll.MaxEvents);
+    }
+
+    private TimeSpan GiveTurns(bool mayBeReady)
+    {
+        DoWhatWasLeft();
+        foreach (var taker in _turnTakers)
+            taker.TakeTurn(mayBeReady);
+        var maySleep = LongestSleep;
+        foreach (var taker in _turnTakers)
+        {
+            if (taker.EndTurn() is var limit && limit < maySleep)
+                maySleep = limit;
+        }
+        DoWhatWasLeft();
+        return _later.Count > 0 ? TimeSpan.Zero : maySleep;
+    }
+
+    /// <summary>Not what that leaves for later itself: it might never end.</summary>
+    private void DoWhatWasLeft()
+    {
+        for (var left = _later.Count; left > 0; left--)
+        {
+            var (work, state) = _later.Dequeue();
+            work(state);
+        }
+    }
+}

@@ -1,0 +1,40 @@
+using System.Net.Sockets;
+
+namespace AdvoCache.Log;
+
+/// <summary>
+/// The event loops of a node, and which socket goes to which. A single one serves everything; beside several the answers of other nodes, and applying what they commit, have one more.
+/// With none, as on all systems but Linux, the runtime watches the sockets.
+/// </summary>
+public sealed class EventLoops : IDisposable
+{
+    private readonly EventLoop[] _forClients;
+    private uint _streams;
+
+    /// <param name="count">How many serve clients.</param>
+    public EventLoops(int count)
+    {
+        _forClients = OperatingSystem.IsLinux() ? [.. Enumerable.Range(1, count).Select(static number => new EventLoop($"loop {number}"))] : [];
+        ForRaft = _forClients.Length > 1 ? new("loop of Raft") : _forClients.FirstOrDefault();
+    }
+
+    public static EventLoops None { get; } = new(0);
+
+    /// <summary>How long those that serve clients have worked since they began, on average.</summary>
+    public TimeSpan Busy => TimeSpan.FromTicks(_forClients.Sum(static loop => loop.Busy.Ticks) / Math.Max(1, _forClients.Length));
+
+    internal EventLoop? ForRaft { get; }
+
+    /// <summary>The stream of a connected socket, which it closes in the end. One read and one write at a time, both asynchronous.</summary>
+    /// <exception cref="IOException">The system watches no more sockets.</exception>
+    public Stream StreamOf(Socket socket) => _forClients.Length == 0
+        ? new NetworkStream(socket, ownsSocket: true)
+        : new LoopStream(socket, _forClients[Interlocked.Increment(ref _streams) % _forClients.Length]);
+
+    public void Dispose()
+    {
+        ForRaft?.Dispose();
+        foreach (var loop in _forClients)
+            loop.Dispose();
+    }
+}

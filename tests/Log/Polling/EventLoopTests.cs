@@ -1,0 +1,146 @@
+using System.Net.Sockets;
+using AdvoCache.Log;
+using AdvoCache.Tests.Log.Raft;
+
+namespace AdvoCache.Tests.Log.Polling;
+
+public sealed class EventLoopTests : IDisposable
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+
+    private readonly EventLoops _loops = new(1);
+    private readonly List<IDisposable> _opened = [];
+
+    public void Dispose()
+    {
+        _opened.ForEach(static opened => opened.Dispose());
+        _loops.Dispose();
+    }
+
+    [LinuxFact]
+    public async Task What_is_left_for_later_is_done_by_the_loop_outside_of_the_callers_locks()
+    {
+        var gate = new Lock();
+        var done = new TaskCompletionSource<(bool OnLoop, bool Locked)>(TaskCreationOptions.RunContinuationsAsynchronously);
+        await ServeAsync(() =>
+        {
+            lock (gate)
+                EventLoop.Later(_ => done.SetResult((EventLoop.IsCurrent, gate.IsHeldByCurrentThread)), this);
+        });
+        Assert.Equal((true, false), await done.Task.WaitAsync(Patience));
+    }
+
+    [LinuxFact]
+    public async Task Work_that_always_leaves_more_goes_on_without_sleep_and_keeps_no_client_waiting()
+    {
+        var often = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var times = 0;
+        await ServeAsync(() => Again(this));
+        await often.Task.WaitAsync(Patience);
+        await ServeAsync(static () => { });
+
+        void Again(object state)
+        {
+            if (++times == 1000)
+                often.SetResult();
+            EventLoop.Later(Again, state);
+        }
+    }
+
+    [LinuxFact]
+    public async Task Who_takes_turns_does_not_wait_behind_more_clients_than_a_round_has()
+    {
+        var served = 0;
+        var (near, far) = Connect();
+        var taker = new Taker(near, () => served);
+        _loops.ForRaft!.Watch(near, Readiness.Readable, taker); // there is one on Linux
+        Task[] clients;
+        using (await HeldLoop.HoldAsync(_loops))
+        {
+            clients = [.. Enumerable.Range(0, Epoll.MaxEvents + 50).Select(_ => ServeAsync(() => served++))];
+            await far.SendAsync(new byte[1]);
+        }
+        await Task.WhenAll(clients);
+        Assert.InRange(await taker.HeardAt.Task.WaitAsync(Patience), 0, Epoll.MaxEvents);
+    }
+
+    [LinuxFact]
+    public async Task A_signal_that_is_always_raised_keeps_no_client_waiting()
+    {
+        var signal = new WorkSignal();
+        using var enough = new CancellationTokenSource(2 * Patience);
+        var working = WorkAsync();
+        await ServeAsync(() => signal.Raise());
+        await ServeAsync(static () => { });
+        await enough.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => working);
+
+        async Task WorkAsync()
+        {
+            for (; ; signal.Raise())
+                await signal.WaitAsync(enough.Token).ConfigureAwait(false);
+        }
+    }
+
+    [LinuxFact]
+    public async Task Little_work_stays_on_the_loop_and_large_work_leaves_it()
+    {
+        var signal = new WorkSignal();
+        foreach (var isLarge in (bool[])[false, true])
+        {
+            var onLoop = GoesOnOnLoopAsync(signal.WaitAsync(CancellationToken.None));
+            await ServeAsync(() => signal.Raise(here: true, isLarge));
+            Assert.Equal(!isLarge, await onLoop.WaitAsync(Patience));
+        }
+    }
+
+    [LinuxFact]
+    public async Task All_short_reads_go_on_on_the_loop_that_hears_their_confirmation_and_no_long_one()
+    {
+        bool[] areShort = [false, true, true, false, true];
+        var group = new ReadGroup();
+        Task<bool>[] reads = [];
+        await ServeAsync(() => reads = [.. areShort.Select(isShort => GoesOnOnLoopAsync(group.Join(isShort)))]);
+        await ServeAsync(() => group.Answer(passed: true));
+        Assert.Equal(areShort, await Task.WhenAll(reads).WaitAsync(Patience));
+    }
+
+    private static async Task<bool> GoesOnOnLoopAsync(Task awaited)
+    {
+        await awaited.ConfigureAwait(false);
+        return EventLoop.IsCurrent;
+    }
+
+    /// <summary>Has the loop do something for a new client.</summary>
+    private Task ServeAsync(Action then)
+    {
+        var (near, far) = Connect();
+        var served = _loops.StreamOf(near).AfterNextByte(then);
+        far.Send([1]);
+        return served.WaitAsync(Patience);
+    }
+
+    private (Socket Near, Socket Far) Connect()
+    {
+        var pair = ConnectedPair.Sockets();
+        _opened.AddRange([pair.Near, pair.Far]);
+        return pair;
+    }
+
+    private sealed class Taker(Socket socket, Func<int> now) : ITurnTaker
+    {
+        private bool _isReady;
+
+        internal TaskCompletionSource<int> HeardAt { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public void Ready(Readiness readiness) => _isReady = true;
+
+        public void TakeTurn(bool mayBeReady)
+        {
+            if ((_isReady || mayBeReady) && !HeardAt.Task.IsCompleted && SocketCalls.Receive(socket.SafeHandle, new byte[1]) == 1)
+                HeardAt.SetResult(now());
+        }
+
+        public TimeSpan EndTurn() => TimeSpan.MaxValue;
+    }
+}
