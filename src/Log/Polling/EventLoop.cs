@@ -16,7 +16,7 @@ internal sealed class EventLoop : IDisposable
     internal static readonly TimeSpan AwakeFor = TimeSpan.FromMicroseconds(50);
 
     /// <summary>A round that takes longer is interrupted for what would follow it.</summary>
-    private static readonly TimeSpan TurnsEvery = TimeSpan.FromMicroseconds(500);
+    private static readonly TimeSpan TurnsEvery = TimeSpan.FromMicroseconds(1500);
 
     [ThreadStatic]
     private static EventLoop? _current;

@@ -7,7 +7,7 @@ namespace AdvoCache.Log;
 internal sealed class ReadGroup
 {
     /// <summary>With more a loop does better to take the next requests meanwhile.</summary>
-    private const int MaxOnLoops = 128;
+    private const int MaxOnLoops = 16;
 
     private readonly TaskCompletionSource<bool> _inPool = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
