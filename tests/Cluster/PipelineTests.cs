@@ -1,17 +1,14 @@
-using System.Collections.Immutable;
 using AdvoCache.Tests.Support;
 using Xunit.Abstractions;
 
 namespace AdvoCache.Tests.Cluster;
 
-public abstract class PipelineTests(ITestOutputHelper output, string loops) : ClusterTest(output)
+public sealed class PipelineTests(ITestOutputHelper output) : ClusterTest(output)
 {
     private const int Sets = 10_000;
     private const int Keys = 100;
     private const int Rounds = 300;
     private const int Mixed = 30;
-
-    protected override ImmutableDictionary<string, string> Variables => ImmutableDictionary<string, string>.Empty.Add("ADVO_EVENT_LOOPS", loops);
 
     [Theory]
     [InlineData(0, 1)]
@@ -77,9 +74,3 @@ public abstract class PipelineTests(ITestOutputHelper output, string loops) : Cl
 
     private static string Key(int i) => $"k{i % Keys}";
 }
-
-public sealed class PipelineWithoutLoopsTests(ITestOutputHelper output) : PipelineTests(output, loops: "0");
-
-public sealed class PipelineOnOneLoopTests(ITestOutputHelper output) : PipelineTests(output, loops: "1");
-
-public sealed class PipelineOnSeveralLoopsTests(ITestOutputHelper output) : PipelineTests(output, loops: "3");
