@@ -12,9 +12,6 @@ internal sealed class EventLoop : IDisposable
     /// <summary>A loop that was disposed notices it after this at the latest.</summary>
     private static readonly TimeSpan LongestSleep = TimeSpan.FromSeconds(1);
 
-    /// <summary>Under load the next message comes sooner than a processor that has gone to sleep wakes.</summary>
-    internal static readonly TimeSpan AwakeFor = TimeSpan.FromMicroseconds(50);
-
     /// <summary>A round that takes longer is interrupted for what would follow it.</summary>
     private static readonly TimeSpan TurnsEvery = TimeSpan.FromMicroseconds(1500);
 
@@ -23,6 +20,7 @@ internal sealed class EventLoop : IDisposable
 
     private readonly Lock _gate = new();
     private readonly Epoll _epoll = new();
+    private readonly Spinner _spinner = new();
     private readonly Queue<(Action<object> Work, object State)> _later = new();
     private volatile IWatcher?[] _byDescriptor = [];
     private volatile ITurnTaker[] _turnTakers = [];
@@ -107,7 +105,7 @@ internal sealed class EventLoop : IDisposable
 
     private int Wait(TimeSpan limit)
     {
-        for (var began = Stopwatch.GetTimestamp(); limit > TimeSpan.Zero && Stopwatch.GetElapsedTime(began) < AwakeFor; Thread.Yield())
+        for (_spinner.Begin(); limit > TimeSpan.Zero && _spinner.Spins; _spinner.Yield())
         {
             if (_epoll.Wait(TimeSpan.Zero) is > 0 and var events)
                 return events;

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using System.Diagnostics;
 using System.Net.Sockets;
 
 namespace AdvoCache.Log;
@@ -35,6 +34,7 @@ internal sealed class RaftConnection : IDisposable
     /// <summary>The longest sleep.</summary>
     internal static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
 
+    private readonly Spinner _spinner = new();
     private readonly Socket _socket;
     private readonly CancellationTokenSource _closed = new();
     private readonly Lock _writing = new();
@@ -212,16 +212,15 @@ internal sealed class RaftConnection : IDisposable
     {
         try
         {
-            for (var began = 0L; ;)
+            _spinner.Begin();
+            while (true)
             {
                 var received = _socket.Receive(_buffer.AsSpan(_end), SocketFlags.None, out var error);
                 _end += received;
                 if (error != SocketError.WouldBlock)
                     return received > 0;
-                if (began == 0)
-                    began = Stopwatch.GetTimestamp();
-                if (Stopwatch.GetElapsedTime(began) < EventLoop.AwakeFor)
-                    Thread.Yield();
+                if (_spinner.Spins)
+                    _spinner.Yield();
                 else
                     _socket.Poll(maySleep?.Invoke() ?? LookEvery, SelectMode.SelectRead);
             }

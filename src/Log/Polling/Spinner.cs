@@ -1,0 +1,48 @@
+namespace AdvoCache.Log;
+
+/// <summary>
+/// Tells a thread that waits for a socket whether to look again or to sleep. Under load the next message comes sooner than a processor that has gone to sleep wakes. But
+/// who yields to a thread that computes waits for all of that one's time slice, where a sleeper is woken at once; so after such a loss it sleeps (docs/adr/0054). For one thread.
+/// </summary>
+/// <param name="time">Measures the waits and the yields.</param>
+/// <param name="yield">Offers the processor to other threads.</param>
+internal sealed class Spinner(TimeProvider time, Action yield)
+{
+    /// <summary>The rest is so many times the loss, which keeps losses a small part of the time.</summary>
+    private const int RestPerLoss = 16;
+
+    private static readonly TimeSpan SpinsFor = TimeSpan.FromMicroseconds(50);
+
+    /// <summary>A yield that takes longer is a loss.</summary>
+    private static readonly TimeSpan LongYield = TimeSpan.FromMilliseconds(1);
+
+    /// <summary>The whole process may have stood still.</summary>
+    private static readonly TimeSpan LongestRest = TimeSpan.FromMilliseconds(200);
+
+    private readonly long _start = time.GetTimestamp();
+    private TimeSpan _spinsUntil;
+    private TimeSpan _restsUntil;
+
+    internal Spinner()
+        : this(TimeProvider.System, static () => Thread.Yield())
+    {
+    }
+
+    /// <summary>False: it is time to sleep.</summary>
+    internal bool Spins => Now is var now && now < _spinsUntil && now >= _restsUntil;
+
+    private TimeSpan Now => time.GetElapsedTime(_start);
+
+    /// <summary>Another wait begins.</summary>
+    internal void Begin() => _spinsUntil = Now + SpinsFor;
+
+    /// <summary>Between two looks.</summary>
+    internal void Yield()
+    {
+        var before = Now;
+        yield();
+        var away = Now - before;
+        if (away > LongYield)
+            _restsUntil = Now + TimeSpan.FromTicks(Math.Min(away.Ticks * RestPerLoss, LongestRest.Ticks));
+    }
+}

@@ -1,0 +1,51 @@
+using AdvoCache.Log;
+using Microsoft.Extensions.Time.Testing;
+
+namespace AdvoCache.Tests.Log.Polling;
+
+public sealed class SpinnerTests
+{
+    private static readonly TimeSpan Short = TimeSpan.FromMicroseconds(10);
+
+    private readonly FakeTimeProvider _time = new();
+    private readonly Spinner _spinner;
+    private TimeSpan _yieldTakes;
+
+    public SpinnerTests() => _spinner = new(_time, () => _time.Advance(_yieldTakes));
+
+    [Fact]
+    public void Each_wait_spins_for_a_moment_however_long_the_sleep_before_was()
+    {
+        Assert.Equal(5, YieldsOfAWait(Short));
+        _time.Advance(TimeSpan.FromSeconds(1));
+        Assert.Equal(5, YieldsOfAWait(Short));
+    }
+
+    [Fact]
+    public void A_yield_to_who_has_little_to_do_is_no_loss()
+    {
+        Assert.Equal(1, YieldsOfAWait(TimeSpan.FromMicroseconds(500)));
+        Assert.Equal(5, YieldsOfAWait(Short));
+    }
+
+    [Theory]
+    [InlineData(3, 48)]
+    [InlineData(60_000, 200)]
+    public void Who_lost_the_processor_by_a_yield_sleeps_at_once_for_a_while(int lostMs, int restMs)
+    {
+        Assert.Equal(1, YieldsOfAWait(TimeSpan.FromMilliseconds(lostMs)));
+        _time.Advance(TimeSpan.FromMilliseconds(restMs - 1));
+        Assert.Equal(0, YieldsOfAWait(Short));
+        _time.Advance(TimeSpan.FromMilliseconds(1));
+        Assert.Equal(5, YieldsOfAWait(Short));
+    }
+
+    private int YieldsOfAWait(TimeSpan eachTakes)
+    {
+        _yieldTakes = eachTakes;
+        var yields = 0;
+        for (_spinner.Begin(); _spinner.Spins; _spinner.Yield())
+            yields++;
+        return yields;
+    }
+}
