@@ -79,6 +79,7 @@ internal sealed class DirectConnection : ConnectionContext, IDirectStream, IDupl
         {
             // The other end was faster.
         }
+        // Before the stream, which might shut it down in order where a reset is meant.
         _socket.Dispose();
         Stream.Dispose();
         _closed.Cancel();

@@ -32,7 +32,7 @@ internal sealed class Proposer(
 
     /// <summary>Sees to it that what was received is proposed: on this thread if no entry is on its way, so hold no lock.</summary>
     /// <param name="bytes">Of what was received last.</param>
-    internal void Wake(int bytes) => submissions.Work.Raise(here: true, isLarge: bytes > SubmissionQueue.MaxBytesHere);
+    internal void Wake(int bytes) => submissions.Work.Raise(bytes > SubmissionQueue.MaxBytesHere ? GoOn.OnPool : GoOn.Here);
 
     /// <summary>Appends the entry that opens this term, waits until it is committed, and has the followers told.</summary>
     /// <param name="startsOver">The id of a cluster that an operator starts over, which gets another one; otherwise none.</param>

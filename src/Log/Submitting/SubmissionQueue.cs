@@ -45,7 +45,7 @@ internal sealed class SubmissionQueue
     internal bool TrySubmit<TCommand>(in TCommand command, NodeRun run, SessionId by, Submission submission)
         where TCommand : struct, ICommand<TCommand>
     {
-        bool here, isLarge;
+        GoOn where;
         lock (_gate)
         {
             if (_pending >= MaxPending || _pendingBytes >= MaxPendingBytes)
@@ -55,11 +55,11 @@ internal sealed class SubmissionQueue
                 parcel = AddParcel(run);
             var bytes = parcel.Add(command, by, submission, ++_lastRequest, NowMs() + _timeoutMs);
             _pendingBytes += bytes;
-            here = ++_pending == 1 && by != SessionId.None;
-            isLarge = bytes > MaxBytesHere;
+            // A node's own commands may come from within the applier; a client's come from its socket.
+            var isLone = ++_pending == 1 && by != SessionId.None;
+            where = bytes > MaxBytesHere ? GoOn.OnPool : isLone ? GoOn.Here : GoOn.Later;
         }
-        // A node's own commands may come from within the applier; a client's come from its socket.
-        Work.Raise(here, isLarge);
+        Work.Raise(where);
         return true;
     }
 

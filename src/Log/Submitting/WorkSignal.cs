@@ -16,6 +16,9 @@ internal sealed class WorkSignal(long holdMs = WorkSignal.UsualHoldMs)
     /// <summary>Of the wait under way. A new one for each: who completes it may be slow, and must never meet the next wait.</summary>
     private TaskCompletionSource? _waiter;
     private bool _isRaised;
+
+    /// <summary>One of the raises that the loop has not taken yet asked for it.</summary>
+    private bool _needsPool;
     private long _heldUntil;
     private long _heldAt;
 
@@ -23,30 +26,16 @@ internal sealed class WorkSignal(long holdMs = WorkSignal.UsualHoldMs)
     private bool IsHeld => _heldUntil > 0 && Environment.TickCount64 - _heldAt < holdMs;
 
     /// <summary>Wakes the loop.</summary>
-    /// <param name="here">It may run on this thread until it waits for something: hold no lock that it needs.</param>
-    /// <param name="isLarge">The work is too much for a thread that serves sockets, so it goes to the pool in any case.</param>
-    internal void Raise(bool here = false, bool isLarge = false)
+    internal void Raise(GoOn where = GoOn.Later)
     {
-        TaskCompletionSource? waiter;
+        Waking waking;
         lock (_gate)
         {
-            if (IsHeld)
-            {
-                _isRaised = true;
-                return;
-            }
-            waiter = _waiter;
-            _waiter = null;
-            _isRaised = waiter is null;
+            _isRaised = true;
+            _needsPool |= where is GoOn.OnPool;
+            waking = TakeWaiter(where is GoOn.Here && EventLoop.IsCurrent ? GoOn.Later : where);
         }
-        if (waiter is null)
-            return;
-        if (isLarge)
-            ThreadPool.UnsafeQueueUserWorkItem(Complete, waiter, preferLocal: false);
-        else if (here && !EventLoop.IsCurrent)
-            waiter.SetResult();
-        else
-            EventLoop.Later(Complete, waiter);
+        waking.Go();
     }
 
     /// <summary>
@@ -58,22 +47,18 @@ internal sealed class WorkSignal(long holdMs = WorkSignal.UsualHoldMs)
             (_heldUntil, _heldAt) = (until, Environment.TickCount64);
     }
 
-    /// <summary>Ends a hold up to a number. If it was raised meanwhile, the loop goes on on this thread until it waits for something: hold no lock that it needs.</summary>
+    /// <summary>Ends a hold up to a number. If it was raised meanwhile, the loop may go on on this thread until it waits for something: hold no lock that it needs.</summary>
     internal void Release(long reached)
     {
-        TaskCompletionSource? waiter = null;
+        Waking waking;
         lock (_gate)
         {
             if (_heldUntil == 0 || reached < _heldUntil)
                 return;
             _heldUntil = 0;
-            if (_isRaised && _waiter is not null)
-            {
-                (waiter, _waiter) = (_waiter, null);
-                _isRaised = false;
-            }
+            waking = TakeWaiter(GoOn.Here);
         }
-        waiter?.SetResult();
+        waking.Go();
     }
 
     /// <summary>Completes when it is raised, or was since the last wait. What was queued before the raise is seen after it.</summary>
@@ -87,11 +72,8 @@ internal sealed class WorkSignal(long holdMs = WorkSignal.UsualHoldMs)
         {
             if (_waiter is not null)
                 throw new InvalidOperationException("Two loops wait for work.");
-            if (_isRaised && !IsHeld)
-            {
-                _isRaised = false;
-                return EventLoop.IsCurrent ? BehindTheRoundAsync() : Task.CompletedTask;
-            }
+            if (TryTakeRaise(out var needsPool))
+                return EventLoop.IsCurrent ? BehindTheRoundAsync(needsPool) : Task.CompletedTask;
             _waiter = waiter = new();
         }
         return token.CanBeCanceled ? WaitAsync(waiter, token) : waiter.Task;
@@ -99,18 +81,55 @@ internal sealed class WorkSignal(long holdMs = WorkSignal.UsualHoldMs)
 
     private static void Complete(object waiter) => ((TaskCompletionSource)waiter).SetResult();
 
+    private static void CompleteOnPool(object waiter) => ThreadPool.UnsafeQueueUserWorkItem(Complete, waiter, preferLocal: false);
+
     /// <summary>Other threads may always have more work, and the event loop would never get back to its sockets.</summary>
-    private static Task BehindTheRoundAsync()
+    private static Task BehindTheRoundAsync(bool onPool)
     {
         var waiter = new TaskCompletionSource();
-        EventLoop.Later(Complete, waiter);
+        EventLoop.Later(onPool ? CompleteOnPool : Complete, waiter);
         return waiter.Task;
+    }
+
+    /// <summary>Under the gate. False: there is none, or it is held.</summary>
+    private bool TryTakeRaise(out bool needsPool)
+    {
+        needsPool = _needsPool;
+        if (!_isRaised || IsHeld)
+            return false;
+        _isRaised = _needsPool = false;
+        return true;
+    }
+
+    /// <summary>Under the gate. Nobody, unless the loop waits and has a raise to take.</summary>
+    private Waking TakeWaiter(GoOn where)
+    {
+        if (_waiter is not { } waiter || !TryTakeRaise(out var needsPool))
+            return default;
+        _waiter = null;
+        return new(waiter, needsPool ? GoOn.OnPool : where);
     }
 
     private async Task WaitAsync(TaskCompletionSource waiter, CancellationToken token)
     {
         using (token.UnsafeRegister(static state => ((Wait)state!).End(), new Wait(this, waiter, token)))
             await waiter.Task.ConfigureAwait(false);
+    }
+
+    /// <summary>What is left of a raise for outside of the gate.</summary>
+    private readonly record struct Waking(TaskCompletionSource? Waiter, GoOn Where)
+    {
+        internal void Go()
+        {
+            if (Waiter is null)
+                return;
+            if (Where is GoOn.Here)
+                Complete(Waiter);
+            else if (Where is GoOn.Later)
+                EventLoop.Later(Complete, Waiter);
+            else
+                CompleteOnPool(Waiter);
+        }
     }
 
     private sealed record Wait(WorkSignal Signal, TaskCompletionSource Waiter, CancellationToken Token)

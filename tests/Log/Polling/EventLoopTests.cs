@@ -89,9 +89,34 @@ public sealed class EventLoopTests : IDisposable
         foreach (var isLarge in (bool[])[false, true])
         {
             var onLoop = GoesOnOnLoopAsync(signal.WaitAsync(CancellationToken.None));
-            await ServeAsync(() => signal.Raise(here: true, isLarge));
+            await ServeAsync(() => signal.Raise(isLarge ? GoOn.OnPool : GoOn.Here));
             Assert.Equal(!isLarge, await onLoop.WaitAsync(Patience));
         }
+    }
+
+    [LinuxFact]
+    public async Task Large_work_that_came_during_a_hold_leaves_the_loop_and_the_little_work_after_it_stays()
+    {
+        var signal = new WorkSignal(holdMs: long.MaxValue);
+        foreach (var where in (GoOn[])[GoOn.OnPool, GoOn.Here])
+        {
+            signal.Hold(until: 1);
+            var onLoop = GoesOnOnLoopAsync(signal.WaitAsync(CancellationToken.None));
+            signal.Raise(where);
+            signal.Raise();
+            await ServeAsync(() => signal.Release(1));
+            Assert.Equal(where is GoOn.Here, await onLoop.WaitAsync(Patience));
+        }
+    }
+
+    [LinuxFact]
+    public async Task Large_work_that_came_before_the_wait_leaves_the_loop()
+    {
+        var signal = new WorkSignal();
+        var onLoop = Task.FromResult(true);
+        signal.Raise(GoOn.OnPool);
+        await ServeAsync(() => onLoop = GoesOnOnLoopAsync(signal.WaitAsync(CancellationToken.None)));
+        Assert.False(await onLoop.WaitAsync(Patience));
     }
 
     [LinuxFact]

@@ -10,7 +10,7 @@ public sealed class WorkSignalTests
     public async Task Raised_many_times_before_the_wait_it_wakes_once()
     {
         _signal.Raise();
-        _signal.Raise(here: true);
+        _signal.Raise(GoOn.Here);
 
         await _signal.WaitAsync(CancellationToken.None);
         var next = _signal.WaitAsync(CancellationToken.None);
@@ -31,7 +31,7 @@ public sealed class WorkSignalTests
         {
             for (var round = 0; round < 3; round++)
             {
-                _signal.Raise(here: true);
+                _signal.Raise(GoOn.Here);
                 seen.Add(rounds);
             }
         });
@@ -86,7 +86,7 @@ public sealed class WorkSignalTests
         {
             using var ending = new CancellationTokenSource();
             var wait = _signal.WaitAsync(ending.Token);
-            var raising = Task.Run(() => _signal.Raise(here: round % 2 == 0));
+            var raising = Task.Run(() => _signal.Raise(round % 2 == 0 ? GoOn.Here : GoOn.Later));
             var cancelling = Task.Run(ending.Cancel);
             await Task.WhenAll(raising, cancelling);
             await wait.ContinueWith(static _ => { }, TaskScheduler.Default);
@@ -106,7 +106,7 @@ public sealed class WorkSignalTests
         held.Hold(until: 5);
         held.Raise();
         var wait = held.WaitAsync(CancellationToken.None);
-        held.Raise(here: true);
+        held.Raise(GoOn.Here);
         held.Release(4);
         Assert.False(wait.IsCompleted);
         held.Release(5);
@@ -124,7 +124,7 @@ public sealed class WorkSignalTests
         var wait = held.WaitAsync(CancellationToken.None);
         held.Release(6);
         Assert.False(wait.IsCompleted);
-        held.Raise(here: true);
+        held.Raise(GoOn.Here);
         Assert.True(wait.IsCompleted);
     }
 
@@ -135,7 +135,7 @@ public sealed class WorkSignalTests
         var held = new WorkSignal(holdMs: 0);
         held.Hold(until: 5);
         var wait = held.WaitAsync(CancellationToken.None);
-        held.Raise(here: true);
+        held.Raise(GoOn.Here);
         Assert.True(wait.IsCompleted);
     }
 
@@ -165,7 +165,7 @@ public sealed class WorkSignalTests
         for (var item = 0; item < Items && !loop.IsCompleted; item++)
         {
             Interlocked.Increment(ref queued);
-            _signal.Raise(here: item % 3 == 0);
+            _signal.Raise(item % 3 == 0 ? GoOn.Here : GoOn.Later);
             // Just when the loop is about to wait again.
             while (Volatile.Read(ref taken) <= item && !loop.IsCompleted)
                 Thread.SpinWait(1);
