@@ -1,4 +1,5 @@
 using AdvoCache.Host.Connections;
+using AdvoCache.Host.Logging;
 
 namespace AdvoCache.Host;
 
@@ -20,6 +21,7 @@ internal static class GracefulStop
     internal static async Task RunAsync(WebApplication app, ConnectionServices services)
     {
         services.IsStopping = true;
+        app.Logger.Stopping();
         await services.Node.HandOverAsync(HandOverLimit);
         services.Broadcaster.SendAllAway(CloseCodes.GoingAway, Refusals.StoppingReason, ClientsLimit + RefusalLimit);
         if (!await IsSoonAsync(() => services.Broadcaster.Connections == 0, ClientsLimit))
@@ -32,6 +34,7 @@ internal static class GracefulStop
         await services.Node.LeaveLastAsync(OthersLimit);
         using var limit = new CancellationTokenSource(ServerLimit);
         await app.StopAsync(limit.Token);
+        app.Logger.Stopped();
     }
 
     private static async Task<bool> IsSoonAsync(Func<bool> isSo, TimeSpan limit)

@@ -74,9 +74,7 @@ internal static class NodeApp
             app.Logger.Broken((await node.Broken).Message);
             return CommandLine.ExitCode.CannotRun;
         }
-        app.Logger.Stopping();
         await GracefulStop.RunAsync(app, services);
-        app.Logger.Stopped();
         return CommandLine.ExitCode.Fine;
     }
 

@@ -87,6 +87,8 @@ public sealed class StopTests(ITestOutputHelper output) : ClusterTest(output)
         var stopping = await Cluster.WaitForLeader();
         var others = Cluster.Nodes.Where(node => node != stopping).ToArray();
         await using var early = await RawWebSocket.Connect(stopping);
+        // The node answers the handshake before it looks whether it stops; only a reply shows that this client came in time.
+        await IsAnswered(early);
         foreach (var other in others)
             other.Pause();
         stopping.Terminate();
@@ -95,8 +97,7 @@ public sealed class StopTests(ITestOutputHelper output) : ClusterTest(output)
         await Eventually.Until("it has begun", () => stopping.Output.Contains("INFO  stopping", StringComparison.Ordinal), seen: () => stopping.Output);
         await using (var late = await RawWebSocket.Connect(stopping))
             Assert.Equal(1001, (await late.Receive()).CloseCode);
-        await early.SendText(@"{""action"":""get""}");
-        Assert.Equal("not_open", (await early.Receive()).Json().Text("code"));
+        await IsAnswered(early);
         await early.SendText($$"""{"action":"open","sheet":"{{Sheet}}","password":"{{Password}}"}""");
         Assert.Equal("unavailable", (await early.Receive()).Json().Text("code"));
         Assert.Equal(1001, (await early.Receive()).CloseCode);
@@ -106,6 +107,12 @@ public sealed class StopTests(ITestOutputHelper output) : ClusterTest(output)
             other.Resume();
         await using var moved = await Open(await Cluster.WaitForLeader());
         Assert.True((await moved.Set("k", 1)).Succeeded());
+    }
+
+    private static async Task IsAnswered(RawWebSocket client)
+    {
+        await client.SendText("""{"action":"get"}""");
+        Assert.Equal("not_open", (await client.Receive()).Json().Text("code"));
     }
 
     private async Task AnswersWhatItTook(NodeProcess stopping)

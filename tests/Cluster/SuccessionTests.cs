@@ -30,18 +30,24 @@ public sealed class SuccessionTests(ITestOutputHelper output) : ClusterTest(outp
 
     /// <summary>The first in the order of names stands, and cannot win.</summary>
     [Fact]
-    public async Task Who_lacks_entries_leaves_the_succession_to_the_other() => await IsReplaced(
-        async leader =>
-        {
-            var first = Cluster.Nodes.First(node => node != leader);
-            await using var writer = await Open(leader);
-            first.Pause();
-            for (var i = 0; i < 100; i++)
-                Assert.True((await writer.Set("k", i)).Succeeded());
-            leader.Kill();
-            first.Resume();
-        },
-        ElectionTimeout);
+    public async Task Who_lacks_entries_leaves_the_succession_to_the_other()
+    {
+        var leader = await Cluster.WaitForLeader();
+        var first = Cluster.Nodes.First(node => node != leader);
+        await using var writer = await Open(leader);
+        first.Pause();
+        for (var i = 0; i < 100; i++)
+            Assert.True((await writer.Set("k", i)).Succeeded());
+
+        await IsReplaced(
+            leader,
+            Sync(ending =>
+            {
+                ending.Kill();
+                first.Resume();
+            }),
+            ElectionTimeout);
+    }
 
     /// <summary>Each stands between one and two election timeouts after the leader's last word.</summary>
     [Fact]
@@ -93,9 +99,10 @@ public sealed class SuccessionTests(ITestOutputHelper output) : ClusterTest(outp
         Assert.InRange(took, TimeSpan.Zero, HandOverLimit);
     }
 
-    private async Task IsReplaced(Func<NodeProcess, Task> end, TimeSpan limit)
+    private async Task IsReplaced(Func<NodeProcess, Task> end, TimeSpan limit) => await IsReplaced(await Cluster.WaitForLeader(), end, limit);
+
+    private async Task IsReplaced(NodeProcess leader, Func<NodeProcess, Task> end, TimeSpan limit)
     {
-        var leader = await Cluster.WaitForLeader();
         await using var client = await Open(Cluster.Nodes.Last(node => node != leader));
         Assert.True((await client.Set("k", "before")).Succeeded());
 
