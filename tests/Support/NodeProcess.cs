@@ -237,6 +237,9 @@ public sealed partial class NodeProcess : IAsyncDisposable
         // Whoever runs the tests may have settings of their own.
         foreach (var name in environment.Keys.Where(IsForeign).ToArray())
             environment.Remove(name);
+        // Most nodes live for seconds, and would spend a third of their processor time on compiling code anew.
+        environment["DOTNET_TieredPGO"] = "0";
+        environment["DOTNET_TC_CallCountThreshold"] = "0x1000";
         environment["ADVO_PORT"] = $"{_settings.Address}:{_port}";
         environment["ADVO_DATA_DIR"] = _settings.DataDirectory;
         if (_settings.Members is not null)
