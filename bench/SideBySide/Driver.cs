@@ -55,6 +55,8 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
                 comparison.Requests(MoreRequests.Where(work => IsWanted(work.Name)));
             if (works.Contains("half"))
                 comparison.HalfLoad(Requests[0]);
+            if (works.Contains("busy"))
+                comparison.BusyMachine(new("set", 1, 1, 100), Scratch);
             if (works.Contains("fanout"))
                 comparison.FanOut(FanOuts.Where(work => IsWanted(work.Name)));
             if (targets.OfType<AdvoCacheTarget>().FirstOrDefault(static target => target.Nodes > 1) is { } cluster)

@@ -35,6 +35,13 @@ internal sealed class Comparison(IReadOnlyList<Target> targets, Results results,
             target => work.MeasureSteady(target, meter, results.Find(work.Name, target.Name)!.PerSecond / 2));
     }
 
+    internal void BusyMachine(RequestWork work, string scratch)
+    {
+        var name = $"{work.Name} on a busy machine";
+        using (new BusyNeighbours(scratch))
+            Repeat(name, work.Suits, target => work.Measure(target, meter) with { Work = name });
+    }
+
     private void Repeat(string name, Func<Target, bool> suits, Func<Target, Sample> measure)
     {
         Target[] suited = [.. targets.Where(suits)];

@@ -11,6 +11,10 @@ internal sealed record FanOutWork(int Subscribers, int Depth, double WritesPerSe
 {
     private const int Keys = 1_000;
     private const int ValueBytes = 100;
+
+    /// <summary>The deliveries of a write are slow together, so a p99 is that of the writes: of fewer than a hundred it is the slowest one.</summary>
+    private const int LeastPacedWrites = 500;
+
     private static readonly TimeSpan DrainLimit = TimeSpan.FromSeconds(10);
 
     internal string Name => $"fan-out to {Subscribers}, " + (WritesPerSecond > 0 ? $"{WritesPerSecond} writes/s" : $"depth {Depth}");
@@ -19,6 +23,8 @@ internal sealed record FanOutWork(int Subscribers, int Depth, double WritesPerSe
 
     internal Sample Measure(Target target, Meter meter)
     {
+        if (WritesPerSecond > 0)
+            meter = meter.ForAtLeast(TimeSpan.FromSeconds(LeastPacedWrites / WritesPerSecond));
         var (toWriter, toHearers) = (new RelayLoad(), new RelayLoad());
         using var writing = new LoadRun();
         using var hearing = new LoadRun(firstNumber: 1);

@@ -15,6 +15,9 @@ internal sealed class Meter(TimeSpan warmUp, TimeSpan counted)
     /// <summary>Another number for each measurement, so that each has keys and sheets of its own.</summary>
     internal static int NextRun => Interlocked.Increment(ref _runs);
 
+    /// <summary>The same, but counting for no less than this.</summary>
+    internal Meter ForAtLeast(TimeSpan least) => counted < least ? new(warmUp, least) : this;
+
     internal Sample Measure(string work, Target target, LoadRun run, ILoad load, Latencies latencies)
     {
         run.Run(load, warmUp);
