@@ -23,6 +23,7 @@ internal sealed class EtcdDialect(bool watches = false) : Dialect
     private const byte Ack = 0x1;
     private const byte EndHeaders = 0x4;
     private const byte Padded = 0x8;
+    private const int NoError = 0;
     private const int DefaultWindow = 65_535;
     private const int LargeWindow = 1 << 30;
     private const int Ring = 8192;
@@ -116,8 +117,11 @@ internal sealed class EtcdDialect(bool watches = false) : Dialect
             case WindowUpdate when stream == 0:
                 _window += BinaryPrimitives.ReadInt32BigEndian(payload);
                 break;
+            case Reset when !watches && BinaryPrimitives.ReadInt32BigEndian(payload) == NoError:
+                // Behind a whole answer, from a server that had not seen the end of the request yet (RFC 9113, 8.1).
+                break;
             case Reset or GoAway:
-                throw new IOException($"etcd ended the stream or connection: {Encoding.UTF8.GetString(payload)}");
+                throw new IOException($"etcd ended the {(type == Reset ? "stream" : "connection")}: {Convert.ToHexString(payload)}");
         }
     }
 
