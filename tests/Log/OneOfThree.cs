@@ -6,10 +6,11 @@ namespace AdvoCache.Tests.Log;
 /// <summary>The log and Raft of n1, one of three members. Nobody plays the others unless a test does.</summary>
 internal sealed class OneOfThree : IAsyncDisposable
 {
-    private readonly ScratchFolder _folder = new();
+    private readonly ScratchFolder _folder;
 
-    private OneOfThree(int loops)
+    private OneOfThree(int loops, string? within)
     {
+        _folder = new(within);
         Options = OptionsOf("n1", _folder.Path) with { Loops = new(loops) };
         Members = MemberDirectory.Open(Options);
         Peers = new(Members, Options.Secret);
@@ -30,9 +31,9 @@ internal sealed class OneOfThree : IAsyncDisposable
 
     internal RaftNode Raft { get; }
 
-    internal static async Task<OneOfThree> OpenAsync(int loops = 0)
+    internal static async Task<OneOfThree> OpenAsync(int loops = 0, string? within = null)
     {
-        var node = new OneOfThree(loops);
+        var node = new OneOfThree(loops, within);
         await node.Log.InitializeAsync(CancellationToken.None);
         return node;
     }

@@ -8,9 +8,10 @@ public sealed class ScratchFolder : IDisposable
 {
     private const string MemoryFolder = "/dev/shm";
 
-    public ScratchFolder()
+    /// <param name="parent">Where to make it instead, on a disk say.</param>
+    public ScratchFolder(string? parent = null)
     {
-        var parent = Directory.Exists(MemoryFolder) ? MemoryFolder : System.IO.Path.GetTempPath();
+        parent ??= Directory.Exists(MemoryFolder) ? MemoryFolder : System.IO.Path.GetTempPath();
         Path = Directory.CreateDirectory(System.IO.Path.Combine(parent, $"advocache-test-{Guid.NewGuid():N}")).FullName;
         AtExit.Add(this, Delete);
     }

@@ -32,15 +32,9 @@ internal static class ActionTable
     {
         var known = Table.TryGetValue(request.Action, out var row);
         if (connection.Opened is null && (!known || row.NeedsSheet))
-            return RefuseAsync(connection, ErrorCode.NotOpen, "must open sheet first");
+            return connection.SettleAndRefuseAsync(ErrorCode.NotOpen, "must open sheet first");
         return known
             ? row.Handle(connection, request)
-            : RefuseAsync(connection, ErrorCode.UnknownAction, "unknown action: " + Encoding.UTF8.GetString(request.ActionText.Span));
-    }
-
-    private static async ValueTask RefuseAsync(ClientConnection connection, ErrorCode code, string error)
-    {
-        await connection.SettleAsync();
-        connection.Refuse(code, error);
+            : connection.SettleAndRefuseAsync(ErrorCode.UnknownAction, "unknown action: " + Encoding.UTF8.GetString(request.ActionText.Span));
     }
 }

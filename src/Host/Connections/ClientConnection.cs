@@ -189,23 +189,34 @@ internal sealed class ClientConnection
 
     internal void Refuse(ErrorCode code, string error) => Refuse(code, Encoding.UTF8.GetBytes(error));
 
+    /// <summary>Refuses a request, behind everything asked before.</summary>
+    internal async ValueTask SettleAndRefuseAsync(ErrorCode code, string error)
+    {
+        await SettleAsync();
+        Refuse(code, error);
+    }
+
     /// <summary>Hands a write to the log; its reply comes when this node applies it.</summary>
-    internal async ValueTask WriteAsync<TCommand>(TCommand command, RequestAction action, ReadOnlyMemory<byte> key)
+    internal ValueTask WriteAsync<TCommand>(in TCommand command, RequestAction action, ReadOnlyMemory<byte> key)
         where TCommand : struct, ICommand<TCommand>
     {
-        if (!await TrySubmitAsync(command, action, key))
-            return;
-        if (Interlocked.Read(ref _bytesInFlight) > MaxBytesInFlight)
-            await WritesDoneAsync();
-        else
-            await _writes.AtMostAsync(MaxWritesInFlight);
+        if (!_reads.IsEmpty)
+            return WriteBehindReadsAsync(command, action, key);
+        if (!TrySubmit(command, action, key.Span))
+            return RefuseWriteAsync();
+        return Interlocked.Read(ref _bytesInFlight) > MaxBytesInFlight ? WritesDoneAsync() : _writes.AtMostAsync(MaxWritesInFlight);
     }
 
     /// <summary>Asks for a lock and waits for it as long as the request says. What the client asks for behind it waits too.</summary>
     internal async ValueTask AwaitLockAsync(AwaitLock command, ReadOnlyMemory<byte> key)
     {
-        if (!await TrySubmitAsync(command, RequestAction.Lock, key))
+        if (!_reads.IsEmpty)
+            await FlushReadsAsync();
+        if (!TrySubmit(command, RequestAction.Lock, key.Span))
+        {
+            await RefuseWriteAsync();
             return;
+        }
         var answered = WritesDoneAsync().AsTask();
         // Reading goes on, so that pings are answered and the end of the connection is noticed.
         while (!answered.IsCompleted && _reader.HasRoomAside)
@@ -265,28 +276,37 @@ internal sealed class ClientConnection
         _writes.Exit();
     }
 
-    /// <summary>Hands a command to the log, after the reads before it. False: it was refused.</summary>
-    private async ValueTask<bool> TrySubmitAsync<TCommand>(TCommand command, RequestAction action, ReadOnlyMemory<byte> key)
+    private async ValueTask WriteBehindReadsAsync<TCommand>(TCommand command, RequestAction action, ReadOnlyMemory<byte> key)
         where TCommand : struct, ICommand<TCommand>
     {
-        if (!_reads.IsEmpty)
-            await FlushReadsAsync();
+        await FlushReadsAsync();
+        await WriteAsync(command, action, key);
+    }
+
+    /// <summary>Hands a command to the log; no read may wait before it. False: it is to be refused.</summary>
+    private bool TrySubmit<TCommand>(in TCommand command, RequestAction action, ReadOnlySpan<byte> key)
+        where TCommand : struct, ICommand<TCommand>
+    {
         PendingReply? reply;
         lock (_replies)
         {
             if (!_replies.TryPop(out reply))
                 reply = new(this);
         }
-        reply.Prepare(action, key.Span, _request.Id.Span);
+        reply.Prepare(action, key, _request.Id.Span);
         (_lastWrite, _arrivalsAtLastWrite) = (reply, _reader.Arrivals);
         _writes.Enter();
         Interlocked.Add(ref _bytesInFlight, _reader.Message.Length);
         if (Node.TrySubmit(command, ProposedSession, reply))
             return true;
         Finished(reply);
+        return false;
+    }
+
+    private async ValueTask RefuseWriteAsync()
+    {
         await WritesDoneAsync();
         Refuse(ErrorCode.Unavailable, Node.IsCutOff ? Refusals.UnavailableText(Node) : "unavailable: too many requests wait for a majority"u8);
-        return false;
     }
 
     private async Task<bool> ServeAsync()
@@ -306,7 +326,13 @@ internal sealed class ClientConnection
             }
             if (!receiving.IsCompleted && !_reads.IsEmpty)
                 await FlushReadsAsync();
-            switch (receiving.IsCompleted && _departure is null ? await receiving : await WaitAsync(receiving))
+            var waits = !receiving.IsCompleted || _departure is not null;
+            if (waits && !TryTurn(from: Turn.Serving, to: Turn.Waiting))
+                await DepartAsync();
+            var received = await receiving;
+            if (waits && !TryTurn(from: Turn.Waiting, to: Turn.Serving))
+                await _departed.Task;
+            switch (received)
             {
                 case Received.Message when _ending:
                     break;
@@ -339,20 +365,8 @@ internal sealed class ClientConnection
         return false;
     }
 
-    /// <summary>Waits for a message; the connection may be sent away meanwhile, and is ending then when this returns.</summary>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))] // once for each message of a client that waits for the answer
-    private async ValueTask<Received> WaitAsync(ValueTask<Received> receiving)
-    {
-        if (Interlocked.CompareExchange(ref _turn, (int)Turn.Waiting, (int)Turn.Serving) != (int)Turn.Serving)
-        {
-            await DepartAsync();
-            return await receiving;
-        }
-        var received = await receiving;
-        if (Interlocked.CompareExchange(ref _turn, (int)Turn.Serving, (int)Turn.Waiting) != (int)Turn.Waiting)
-            await _departed.Task;
-        return received;
-    }
+    /// <summary>False: the connection is being sent away.</summary>
+    private bool TryTurn(Turn from, Turn to) => Interlocked.CompareExchange(ref _turn, (int)to, (int)from) == (int)from;
 
     private async Task DepartAsync()
     {
@@ -368,22 +382,17 @@ internal sealed class ClientConnection
         EndWith(code, reason);
     }
 
-    private async ValueTask HandleAsync()
+    private ValueTask HandleAsync()
     {
         switch (_request.Parse(_reader.Message))
         {
             case ParseOutcome.Ok:
                 _services.Counts.Asked(_request.Action);
-                await ActionTable.HandleAsync(this, _request);
-                break;
+                return ActionTable.HandleAsync(this, _request);
             case ParseOutcome.BadRequest:
-                await SettleAsync();
-                Refuse(ErrorCode.BadRequest, _request.Problem ?? "bad request");
-                break;
+                return SettleAndRefuseAsync(ErrorCode.BadRequest, _request.Problem ?? "bad request");
             default:
-                await SettleAsync();
-                Refuse(ErrorCode.InvalidJson, "invalid JSON"u8);
-                break;
+                return SettleAndRefuseAsync(ErrorCode.InvalidJson, "invalid JSON");
         }
     }
 

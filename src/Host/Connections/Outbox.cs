@@ -269,7 +269,7 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
         {
             while (TakeBatch() is { } batch)
             {
-                await WriteAsync(batch);
+                await (batch.Large.Count == 0 ? WritePiecesAsync(batch.Small.WrittenMemory) : WriteMixedAsync(batch));
                 lock (_gate)
                     TakeBackUnderLock(batch);
             }
@@ -319,7 +319,7 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
         }
     }
 
-    private async Task WriteAsync(Batch batch)
+    private async ValueTask WriteMixedAsync(Batch batch)
     {
         var written = 0;
         foreach (var (smallBefore, large) in batch.Large)
@@ -342,7 +342,7 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
     private async Task WriteDeferredAsync(IDeferredMessage message)
     {
         var header = new byte[MaxHeaderBytes];
-        var part = new ArrayBufferWriter<byte>(MaxHeaderBytes + IDeferredMessage.PartBytes + 4096);
+        var part = new ArrayBufferWriter<byte>(1024);
         for (bool isFirst = true, isLast = false; !isLast; isFirst = false)
         {
             await Task.Yield(); // a large sheet takes its time, which is not a socket's

@@ -18,6 +18,9 @@ internal sealed class ApplyLoop(IEntryApplier applier, Func<long, StoredEntry> e
     private long _applied = applied;
     private long _committed = applied;
 
+    /// <summary>Called behind each entry, on the thread that applied it.</summary>
+    internal Action<long> EntryApplied { get; init; } = static _ => { };
+
     internal long Applied => Volatile.Read(ref _applied);
 
     internal long Committed => Volatile.Read(ref _committed);
@@ -133,6 +136,7 @@ internal sealed class ApplyLoop(IEntryApplier applier, Func<long, StoredEntry> e
                     return;
                 }
                 Volatile.Write(ref _applied, index);
+                EntryApplied(index);
             }
             catch (Exception failure)
             {

@@ -43,7 +43,7 @@ internal sealed class DurableLog : IAsyncDisposable
         var files = Path.Combine(directory, "entries");
         LibraryLog.DeleteEntries(directory);
         _library = new(this, directory);
-        _apply = new(applier, EntryAt, snapshot?.Index ?? 0);
+        _apply = new(applier, EntryAt, snapshot?.Index ?? 0) { EntryApplied = index => Applied?.Invoke(index) };
         _entries = new(files, snapshot?.Index ?? 0, snapshot?.Term ?? 0, Fail);
         // An entry is taken in its term. A node that has forgotten that would vote once more in it.
         if (_entries.Last >= _entries.First && _entries.TermOf(_entries.Last) > Promises.Term)
@@ -53,6 +53,9 @@ internal sealed class DurableLog : IAsyncDisposable
         _agreed = _entries.Last;
         _startsAt = snapshot?.Index ?? 0;
     }
+
+    /// <summary>With each entry, on the thread that applied it: go on shortly.</summary>
+    internal event Action<long>? Applied;
 
     /// <summary>Called with an entry when all up to it is committed, before that is applied. Without locks.</summary>
     internal Action<long> Committed { get; init; } = static _ => { };
@@ -79,6 +82,16 @@ internal sealed class DurableLog : IAsyncDisposable
         {
             lock (_gate)
                 return _entries.Last;
+        }
+    }
+
+    /// <summary>The last entry on this node's medium.</summary>
+    internal long LastSyncedEntryIndex
+    {
+        get
+        {
+            lock (_gate)
+                return _sync.Synced;
         }
     }
 
@@ -199,10 +212,11 @@ internal sealed class DurableLog : IAsyncDisposable
     /// <param name="term">That this node leads in.</param>
     /// <param name="after">The entry before those to send.</param>
     /// <param name="maxBytes">With so much there come no more; one may be larger. 0: none.</param>
+    /// <param name="completesMajority">The follower and this node are a majority, so what is on this medium is committed as soon as it is on that one (docs/adr/0055).</param>
     /// <param name="last">The last entry in the message, or <paramref name="after"/>.</param>
-    /// <param name="committed">What the message tells to be committed.</param>
+    /// <param name="committed">What is committed when the follower has taken the message.</param>
     internal bool TryWriteMessage(
-        ArrayBufferWriter<byte> frame, RaftRequest kind, long term, long after, int maxBytes, out long last, out long committed)
+        ArrayBufferWriter<byte> frame, RaftRequest kind, long term, long after, int maxBytes, bool completesMajority, out long last, out long committed)
     {
         last = after;
         committed = LastCommittedEntryIndex;
@@ -216,6 +230,10 @@ internal sealed class DurableLog : IAsyncDisposable
                 var entry = _entries.Get(++last);
                 RaftMessage.Add(frame, entry.Term, entry.Payload.Span);
             }
+            // Entries of earlier terms are not committed by being counted (Raft, 5.4.2).
+            var onBoth = Math.Min(last, _sync.Synced);
+            if (completesMajority && onBoth > committed && _entries.TermOf(onBoth) == term)
+                RaftMessage.SetCommitted(frame, committed = onBoth);
             return true;
         }
     }

@@ -48,6 +48,9 @@ internal sealed class MediumSync
     /// <summary>How long the medium has not answered.</summary>
     internal TimeSpan Waits => Volatile.Read(ref _beganAt) is not 0 and var began ? Stopwatch.GetElapsedTime(began) : TimeSpan.Zero;
 
+    /// <summary>The last entry on the medium. Under the gate.</summary>
+    internal long Synced => _synced;
+
     /// <summary>Begins to sync what was written. Under the gate.</summary>
     internal void Begin()
     {

@@ -78,8 +78,9 @@ internal sealed class ByteBlocks
             block = _blocks.Count;
             _blocks.Add(null);
         }
+        // Those of the usual size stay for good; unpinned, each would be copied twice while all threads stand still.
         if (_blocks[block]?.Bytes.Length != bytes)
-            _blocks[block] = new(GC.AllocateUninitializedArray<byte>(bytes));
+            _blocks[block] = new(GC.AllocateUninitializedArray<byte>(bytes, pinned: bytes == BlockBytes));
         return block;
     }
 

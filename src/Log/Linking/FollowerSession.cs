@@ -49,7 +49,7 @@ internal sealed class FollowerSession(LinkSocket link, LeaderTerm term, LinkIntr
                 var parcel = message[reader.Position..];
                 return !reader.Failed
                     && EntryReader.TryCountParcel(parcel, out var commands)
-                    && term.TryTake(link, follower.LinkId, number, new(parcel.ToArray(), commands));
+                    && term.TryTake(link, follower.LinkId, number, new(parcel.Span, commands));
             case LinkMessage.ConfirmRead:
                 var request = reader.Unsigned();
                 term.TakeTouches(reader.Bytes());

@@ -90,7 +90,7 @@ internal sealed class LeaderTerm(
             taken.LastNumber = number;
             proposer.Receive(parcel);
         }
-        proposer.Wake(parcel.Bytes.Length);
+        proposer.Wake(parcel.Length);
         return true;
     }
 
@@ -98,12 +98,15 @@ internal sealed class LeaderTerm(
 
     public async Task<long> ConfirmReadAsync(CancellationToken token)
     {
-        // The read index (Raft thesis, section 6.4): whatever was acknowledged before is committed by now, since this term has committed.
-        var committed = log.LastCommittedEntryIndex;
+        // The read index (Raft thesis, section 6.4). Not the commit index: a follower may have committed and acknowledged all that is on this medium (docs/adr/0055).
+        var index = log.LastSyncedEntryIndex;
         await replication.ConfirmAsync(Term).WaitAsync(token);
+        // Mostly the same answer has committed it. If the next leader drops it instead, nobody is to wait for it.
+        if (log.LastCommittedEntryIndex < index)
+            await log.WaitForApplyAsync(index, Leadership).WaitAsync(token);
         if (Leadership.IsCancellationRequested)
             throw new RouteClosedException();
-        return committed;
+        return index;
     }
 
     private sealed class TakenParcels

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Net.Sockets;
 using System.Net.WebSockets;
+using System.Runtime.CompilerServices;
 
 namespace AdvoCache.Log;
 
@@ -100,6 +101,7 @@ internal sealed class LinkSocket(WebSocket socket) : IDisposable
     internal ValueTask<ReadOnlyMemory<byte>> ReceiveAsync(CancellationToken token, int maxBytes = MaxMessageBytes)
         => Interlocked.Exchange(ref _ahead, null) is { } ahead ? new(ahead.WaitAsync(token)) : ReceiveNextAsync(maxBytes, token);
 
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))] // once for each parcel
     private async ValueTask<ReadOnlyMemory<byte>> ReceiveNextAsync(int maxBytes, CancellationToken token)
     {
         if (_received.Capacity > KeptBufferBytes)

@@ -22,8 +22,10 @@ internal sealed class Proposer(
     private const int FirstBytes = MaxEntryBytes + 4096;
 
     private readonly ConcurrentQueue<ReceivedParcel> _received = new();
-    private readonly SemaphoreSlim _slots = new(MaxEntriesInFlight);
     private readonly ArrayBufferWriter<byte> _touches = new();
+
+    /// <summary>Of the latest entries, by the remainders of their indexes.</summary>
+    private readonly long[] _appendedAt = new long[2 * MaxEntriesInFlight];
     private bool _isOwnTurn;
     private static readonly Unawaited Nobody = new();
 
@@ -43,23 +45,24 @@ internal sealed class Proposer(
         EntryCodec.Begin(entry, clock.Now);
         AddCommand<BeginTerm>(entry, default);
         AddCommand(entry, new NameCluster(new(DrawnId.Next()), startsOver));
-        await replication.ReplicateAsync(term, await AppendAsync(entry, token), isAwaited: true, token);
+        var index = await AppendAsync(entry, token);
+        Push(awaited: index);
+        await log.WaitForApplyAsync(index, token);
+        Applied(index);
     }
 
     internal async Task RunAsync(CancellationToken token)
     {
         var entry = new ArrayBufferWriter<byte>(FirstBytes);
+        log.Applied += Applied;
         try
         {
             while (true)
             {
                 await submissions.Work.WaitAsync(token);
-                await _slots.WaitAsync(token);
+                await FewInFlightAsync(token);
                 if (!TryFill(entry, out var isForOthers, out var isFull))
-                {
-                    _slots.Release();
                     continue;
-                }
                 if (isFull)
                     submissions.Work.Raise(); // there may be more
                 var index = await AppendAsync(entry, token);
@@ -69,19 +72,30 @@ internal sealed class Proposer(
                     entry.ResetWrittenCount();
                 if (!isFull)
                     Hold(index);
-                _ = ReplicateAsync(index, isForOthers, token);
+                Push(awaited: isForOthers ? index : 0);
             }
         }
         finally
         {
+            log.Applied -= Applied;
             submissions.Work.Release(long.MaxValue);
         }
+    }
+
+    private async ValueTask FewInFlightAsync(CancellationToken token)
+    {
+        var oldest = log.LastEntryIndex + 1 - MaxEntriesInFlight;
+        if (log.LastAppliedEntryIndex >= oldest)
+            return;
+        await log.WaitForApplyAsync(oldest, token);
+        await Task.Yield(); // off the thread that applies
     }
 
     /// <summary>Nothing comes before it while the medium does not take it.</summary>
     private ValueTask<long> AppendAsync(ArrayBufferWriter<byte> entry, CancellationToken token)
     {
         EntryCodec.End(MemoryMarshal.AsMemory(entry.WrittenMemory).Span);
+        _appendedAt[(log.LastEntryIndex + 1) % _appendedAt.Length] = LogMeter.Commits.Begin();
         return log.AppendAsync(term, entry.WrittenMemory, mayUseReserve: false, token);
     }
 
@@ -96,13 +110,13 @@ internal sealed class Proposer(
             submissions.Work.Release(index);
     }
 
-    private async Task ReplicateAsync(long index, bool isForOthers, CancellationToken token)
+    private void Push(long awaited)
     {
         try
         {
-            await replication.ReplicateAsync(term, index, isForOthers, token);
+            replication.Push(term, awaited);
         }
-        catch (Exception ended) when (ended is OperationCanceledException or ObjectDisposedException)
+        catch (ObjectDisposedException ended)
         {
             // Whether the entry survives is told by the next term's first entry; its submissions wait for that.
             logger.BatchNotReplicated(ended.Message);
@@ -111,10 +125,12 @@ internal sealed class Proposer(
         {
             logger.Unexpected(failure, "replication");
         }
-        finally
-        {
-            _slots.Release();
-        }
+    }
+
+    private void Applied(long index)
+    {
+        LogMeter.Commits.Took(Interlocked.Exchange(ref _appendedAt[index % _appendedAt.Length], 0));
+        replication.Tell(term);
     }
 
     /// <summary>Fills an entry with what waits; false: nothing does. <paramref name="isForOthers"/>: other nodes wait for some of it.</summary>
@@ -150,7 +166,7 @@ internal sealed class Proposer(
             return true;
         if (!_received.TryDequeue(out var parcel))
             return !_isOwnTurn && TryAddOwn(entry, ref commands);
-        entry.Write(parcel.Bytes);
+        parcel.MoveTo(entry);
         commands += parcel.Commands;
         return isForOthers = true;
     }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Runtime.InteropServices;
 
 namespace AdvoCache.Log;
 
@@ -30,7 +31,7 @@ internal enum RaftRequest : byte
 /// <param name="Term">The sender's.</param>
 /// <param name="Index">Of the entry before those sent; of the sender's last one if it asks for a vote; of the snapshot.</param>
 /// <param name="IndexTerm">That entry's term.</param>
-/// <param name="Committed">The last entry that the sender knows to be committed.</param>
+/// <param name="Committed">The last entry that the sender knows to be committed, at the latest when the receiver has accepted this message and synced its log.</param>
 internal readonly record struct RaftMessage(RaftRequest Kind, long Term, long Index, long IndexTerm, long Committed)
 {
     /// <summary>Instead of a term. The first leader of all, alone in its cluster, has 0.</summary>
@@ -38,6 +39,7 @@ internal readonly record struct RaftMessage(RaftRequest Kind, long Term, long In
 
     internal const int HeaderBytes = 1 + 8 + 8 + 8 + 8;
     internal const int EntryHeaderBytes = 8 + 4;
+    private const int CommittedAt = HeaderBytes - 8;
 
     /// <summary>Begins a frame in an empty buffer.</summary>
     internal void Begin(ArrayBufferWriter<byte> frame)
@@ -47,7 +49,7 @@ internal readonly record struct RaftMessage(RaftRequest Kind, long Term, long In
         BinaryPrimitives.WriteInt64LittleEndian(bytes[1..], Term);
         BinaryPrimitives.WriteInt64LittleEndian(bytes[9..], Index);
         BinaryPrimitives.WriteInt64LittleEndian(bytes[17..], IndexTerm);
-        BinaryPrimitives.WriteInt64LittleEndian(bytes[25..], Committed);
+        BinaryPrimitives.WriteInt64LittleEndian(bytes[CommittedAt..], Committed);
         frame.Advance(RaftConnection.LengthBytes + HeaderBytes);
     }
 
@@ -60,10 +62,14 @@ internal readonly record struct RaftMessage(RaftRequest Kind, long Term, long In
         frame.Advance(EntryHeaderBytes + payload.Length);
     }
 
+    /// <summary>Changes <see cref="Committed"/> in a frame that is begun.</summary>
+    internal static void SetCommitted(ArrayBufferWriter<byte> frame, long committed)
+        => BinaryPrimitives.WriteInt64LittleEndian(Written(frame)[(RaftConnection.LengthBytes + CommittedAt)..], committed);
+
     /// <summary>Completes the frame.</summary>
     internal static ReadOnlySpan<byte> End(ArrayBufferWriter<byte> frame)
     {
-        var bytes = System.Runtime.InteropServices.MemoryMarshal.AsMemory(frame.WrittenMemory).Span;
+        var bytes = Written(frame);
         BinaryPrimitives.WriteInt32LittleEndian(bytes, bytes.Length - RaftConnection.LengthBytes);
         return bytes;
     }
@@ -77,7 +83,7 @@ internal readonly record struct RaftMessage(RaftRequest Kind, long Term, long In
                 BinaryPrimitives.ReadInt64LittleEndian(frame[1..]),
                 BinaryPrimitives.ReadInt64LittleEndian(frame[9..]),
                 BinaryPrimitives.ReadInt64LittleEndian(frame[17..]),
-                BinaryPrimitives.ReadInt64LittleEndian(frame[25..]));
+                BinaryPrimitives.ReadInt64LittleEndian(frame[CommittedAt..]));
 
     /// <summary>Takes the first entry off those that follow a message's header; false if there is none.</summary>
     /// <exception cref="InvalidDataException">It breaks off.</exception>
@@ -95,6 +101,8 @@ internal readonly record struct RaftMessage(RaftRequest Kind, long Term, long In
         entries = entries[(EntryHeaderBytes + length)..];
         return true;
     }
+
+    private static Span<byte> Written(ArrayBufferWriter<byte> frame) => MemoryMarshal.AsMemory(frame.WrittenMemory).Span;
 }
 
 /// <summary>What came of a request.</summary>

@@ -102,8 +102,11 @@ internal sealed class RaftService(RaftNode raft, DurableLog log, string from, Ra
             Answer(isHere ? taken.Answer : Missed(RaftOutcome.NotNow));
             committed = isHere ? Math.Max(committed, taken.Committed) : committed;
         }
-        if (committed > 0)
-            Commit(committed);
+        if (committed <= log.LastCommittedEntryIndex)
+            return;
+        // On one machine the leader's message has often taken the processor from the leader, who has yet to send to the other follower.
+        connection.GiveWay();
+        Commit(committed);
     }
 
     /// <summary>Waits for it. False: the medium has failed, or another leader has just replaced these entries.</summary>

@@ -200,7 +200,7 @@ internal sealed class RaftSession : IDisposable
     private bool TrySend(RaftRequest kind, long term, long after, int maxBytes, out long last)
     {
         _frame.ResetWrittenCount();
-        if (!_log.TryWriteMessage(_frame, kind, term, after, maxBytes, out last, out var committed))
+        if (!_log.TryWriteMessage(_frame, kind, term, after, maxBytes, _raft.Replication.CompletesMajority(_member), out last, out var committed))
             return false;
         if (committed > _told)
             _toldAt = Stopwatch.GetTimestamp();

@@ -24,17 +24,30 @@ internal sealed class Replication(RaftNode raft, DurableLog log)
     /// <summary>How many of the others make up a majority with this node.</summary>
     private static int Needed(RaftMember[] others) => (others.Length + 1) / 2;
 
-    /// <summary>Sends an entry that this node has appended, and completes when it has applied it.</summary>
+    /// <summary>
+    /// Whether a member may commit what it and this leader have, before the leader knows. Not as one of two: it would stop at its own removal, and if its answer is lost
+    /// then, the leader never has a majority again.
+    /// </summary>
+    internal bool CompletesMajority(RaftMember member) => raft.Others is [var one, var other] && (member == one || member == other);
+
+    /// <summary>Sends the entries that this node has appended.</summary>
     /// <param name="term">That this node leads in.</param>
-    /// <param name="index">Of the entry.</param>
-    /// <param name="isAwaited">Whether others wait for it, and are to be told at once when it is committed.</param>
-    /// <param name="leadership">Ends the wait.</param>
-    internal async Task ReplicateAsync(long term, long index, bool isAwaited, CancellationToken leadership)
+    /// <param name="awaited">An entry that others wait for, and are to be told of at once when it is committed; or 0.</param>
+    internal void Push(long term, long awaited)
     {
-        var began = LogMeter.Commits.Begin();
-        Push(term, isAwaited ? index : 0);
-        await log.WaitForApplyAsync(index, leadership);
-        LogMeter.Commits.Took(began);
+        var others = raft.Others;
+        var following = 0;
+        foreach (var member in others)
+            following += member.Session?.TryPush(term, awaited) is true ? 1 : 0;
+        if (others.Length == 0 && log.TryCommitOwn(term, log.LastEntryIndex))
+            log.Apply();
+        if (following < Needed(others))
+            _ = UrgeAsync();
+    }
+
+    /// <summary>To be called when an entry was committed: those who do not know are told, unless something else is about to.</summary>
+    internal void Tell(long term)
+    {
         foreach (var member in raft.Others)
             member.Session?.Tell(term);
     }
@@ -67,8 +80,17 @@ internal sealed class Replication(RaftNode raft, DurableLog log)
         Span<long> matched = stackalloc long[others.Length];
         for (var i = 0; i < others.Length; i++)
             matched[i] = others[i].Session?.Matched(term) ?? -1;
-        matched.Sort();
-        return others.Length > 0 && log.TryCommitOwn(term, matched[^Needed(others)]);
+        // The last that enough of them have. Sorting would leave garbage in the native program.
+        var agreed = -1L;
+        foreach (var index in matched)
+        {
+            var having = 0;
+            foreach (var other in matched)
+                having += other >= index ? 1 : 0;
+            if (having >= Needed(others))
+                agreed = Math.Max(agreed, index);
+        }
+        return log.TryCommitOwn(term, agreed);
     }
 
     /// <summary>How far the others are behind, if this node leads in that term.</summary>
@@ -76,18 +98,6 @@ internal sealed class Replication(RaftNode raft, DurableLog log)
     {
         var last = log.LastEntryIndex;
         return [.. raft.Others.Select(member => new FollowerStatus(member.Name, member.Session?.Matched(term) is >= 0 and var matched ? Math.Max(0, last - matched) : null))];
-    }
-
-    private void Push(long term, long awaited)
-    {
-        var others = raft.Others;
-        var following = 0;
-        foreach (var member in others)
-            following += member.Session?.TryPush(term, awaited) is true ? 1 : 0;
-        if (others.Length == 0 && log.TryCommitOwn(term, log.LastEntryIndex))
-            log.Apply();
-        if (following < Needed(others))
-            _ = UrgeAsync();
     }
 
     /// <summary>Has the library look after members that do not follow, now instead of with the next heartbeat.</summary>

@@ -4,7 +4,7 @@ namespace AdvoCache.Log;
 
 /// <summary>
 /// Makes local reads linearizable. All reads that wait at a moment share one confirmation: the leader proves that it still leads and
-/// tells how far the log was committed, and this node waits until it has applied as much.
+/// tells how far the log may have been committed, and this node waits until it has applied as much.
 /// A read joins only a confirmation that has not begun, so it sees every change acknowledged before it. Nearby the next begins when the last has ended; on a
 /// long way several are on it.
 /// </summary>

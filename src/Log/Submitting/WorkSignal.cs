@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace AdvoCache.Log;
 
 /// <summary>
@@ -13,8 +15,10 @@ internal sealed class WorkSignal(long holdMs = WorkSignal.UsualHoldMs)
 
     private readonly Lock _gate = new();
 
-    /// <summary>Of the wait under way. A new one for each: who completes it may be slow, and must never meet the next wait.</summary>
-    private TaskCompletionSource? _waiter;
+    /// <summary>How the loop goes on, while it waits.</summary>
+    private Action? _waiter;
+    private CancellationToken _token;
+    private CancellationTokenRegistration _cancellation;
     private bool _isRaised;
 
     /// <summary>One of the raises that the loop has not taken yet asked for it.</summary>
@@ -23,7 +27,7 @@ internal sealed class WorkSignal(long holdMs = WorkSignal.UsualHoldMs)
     private long _heldAt;
 
     /// <summary>Under the gate.</summary>
-    private bool IsHeld => _heldUntil > 0 && Environment.TickCount64 - _heldAt < holdMs;
+    private bool HasWork => _isRaised && (_heldUntil == 0 || Environment.TickCount64 - _heldAt >= holdMs);
 
     /// <summary>Wakes the loop.</summary>
     internal void Raise(GoOn where = GoOn.Later)
@@ -63,88 +67,79 @@ internal sealed class WorkSignal(long holdMs = WorkSignal.UsualHoldMs)
 
     /// <summary>Completes when it is raised, or was since the last wait. What was queued before the raise is seen after it.</summary>
     /// <exception cref="InvalidOperationException">Another loop waits already.</exception>
-    internal Task WaitAsync(CancellationToken token)
+    internal Wait WaitAsync(CancellationToken token)
     {
-        if (token.IsCancellationRequested)
-            return Task.FromCanceled(token);
-        TaskCompletionSource waiter;
         lock (_gate)
         {
             if (_waiter is not null)
                 throw new InvalidOperationException("Two loops wait for work.");
-            if (TryTakeRaise(out var needsPool))
-                return EventLoop.IsCurrent ? BehindTheRoundAsync(needsPool) : Task.CompletedTask;
-            _waiter = waiter = new();
+            // Other threads may always have more work, and an event loop would never get back to its sockets.
+            return new(this, isCompleted: token.IsCancellationRequested || (HasWork && !EventLoop.IsCurrent), token);
         }
-        return token.CanBeCanceled ? WaitAsync(waiter, token) : waiter.Task;
     }
 
-    private static void Complete(object waiter) => ((TaskCompletionSource)waiter).SetResult();
-
-    private static void CompleteOnPool(object waiter) => ThreadPool.UnsafeQueueUserWorkItem(Complete, waiter, preferLocal: false);
-
-    /// <summary>Other threads may always have more work, and the event loop would never get back to its sockets.</summary>
-    private static Task BehindTheRoundAsync(bool onPool)
+    private void Park(Action waiter, CancellationToken token)
     {
-        var waiter = new TaskCompletionSource();
-        EventLoop.Later(onPool ? CompleteOnPool : Complete, waiter);
-        return waiter.Task;
+        var cancellation = token.UnsafeRegister(static signal => ((WorkSignal)signal!).Cancelled(), this);
+        Waking waking;
+        lock (_gate)
+        {
+            (_waiter, _token, _cancellation) = (waiter, token, cancellation);
+            waking = TakeWaiter(GoOn.Later);
+        }
+        waking.Go();
     }
 
-    /// <summary>Under the gate. False: there is none, or it is held.</summary>
-    private bool TryTakeRaise(out bool needsPool)
+    /// <summary>Whoever cancels has other things to do than what follows. If this comes late, the next wait is none the worse.</summary>
+    private void Cancelled()
     {
-        needsPool = _needsPool;
-        if (!_isRaised || IsHeld)
-            return false;
-        _isRaised = _needsPool = false;
-        return true;
+        Waking waking;
+        lock (_gate)
+            waking = TakeWaiter(GoOn.OnPool);
+        waking.Go();
     }
 
-    /// <summary>Under the gate. Nobody, unless the loop waits and has a raise to take.</summary>
+    /// <summary>Under the gate. Nobody, unless the loop waits and has work or is cancelled.</summary>
     private Waking TakeWaiter(GoOn where)
     {
-        if (_waiter is not { } waiter || !TryTakeRaise(out var needsPool))
+        if (_waiter is not { } waiter || !(HasWork || _token.IsCancellationRequested))
             return default;
         _waiter = null;
-        return new(waiter, needsPool ? GoOn.OnPool : where);
+        _cancellation.Unregister();
+        return new(waiter, _needsPool || _token.IsCancellationRequested ? GoOn.OnPool : where);
     }
 
-    private async Task WaitAsync(TaskCompletionSource waiter, CancellationToken token)
+    /// <summary>To be awaited once, at once. Unlike a task it is no garbage, and there is one for every entry.</summary>
+    internal readonly struct Wait(WorkSignal signal, bool isCompleted, CancellationToken token) : INotifyCompletion
     {
-        using (token.UnsafeRegister(static state => ((Wait)state!).End(), new Wait(this, waiter, token)))
-            await waiter.Task.ConfigureAwait(false);
+        public bool IsCompleted => isCompleted;
+
+        public Wait GetAwaiter() => this;
+
+        public void OnCompleted(Action continuation) => signal.Park(continuation, token);
+
+        /// <summary>Takes all raises so far; a wait that is cancelled leaves them to the next.</summary>
+        public void GetResult()
+        {
+            token.ThrowIfCancellationRequested();
+            lock (signal._gate)
+                signal._isRaised = signal._needsPool = false;
+        }
     }
 
     /// <summary>What is left of a raise for outside of the gate.</summary>
-    private readonly record struct Waking(TaskCompletionSource? Waiter, GoOn Where)
+    private readonly record struct Waking(Action? Waiter, GoOn Where)
     {
         internal void Go()
         {
             if (Waiter is null)
                 return;
             if (Where is GoOn.Here)
-                Complete(Waiter);
+                Waiter();
             else if (Where is GoOn.Later)
-                EventLoop.Later(Complete, Waiter);
+                EventLoop.Later(static waiter => ((Action)waiter)(), Waiter);
             else
-                CompleteOnPool(Waiter);
-        }
-    }
-
-    private sealed record Wait(WorkSignal Signal, TaskCompletionSource Waiter, CancellationToken Token)
-    {
-        /// <summary>Ends the wait if nobody has raised the signal before.</summary>
-        internal void End()
-        {
-            lock (Signal._gate)
-            {
-                if (Signal._waiter != Waiter)
-                    return;
-                Signal._waiter = null;
-            }
-            // Whoever cancels has other things to do than what follows.
-            ThreadPool.UnsafeQueueUserWorkItem(static wait => wait.Waiter.SetCanceled(wait.Token), this, preferLocal: false);
+                ThreadPool.UnsafeQueueUserWorkItem(static waiter => waiter(), Waiter, preferLocal: false);
         }
     }
 }

@@ -201,17 +201,17 @@ public sealed class DurableLogTests : IDisposable
         await using var follower = await Open("follower");
         await follower.Promises.UpdateTermAsync(2, resetLastVote: true);
         var frame = new ArrayBufferWriter<byte>();
-        Assert.True(log.TryWriteMessage(frame, RaftRequest.Append, term: 2, after: 0, int.MaxValue, out var last, out _));
+        Assert.True(log.TryWriteMessage(frame, RaftRequest.Append, term: 2, after: 0, int.MaxValue, completesMajority: false, out var last, out _));
         var bytes = RaftMessage.End(frame)[RaftConnection.LengthBytes..];
         Assert.True(follower.TryFollow(RaftMessage.Read(bytes), bytes[RaftMessage.HeaderBytes..], out var matched, out _));
         Assert.Equal((4, 4), (last, matched));
         Assert.Equal("1, 1, 1, 2", await TermsOf(follower, from: 1, to: 4));
 
         frame.Clear();
-        Assert.True(log.TryWriteMessage(frame, RaftRequest.Append, term: 2, after: 1, maxBytes: 1, out last, out _));
+        Assert.True(log.TryWriteMessage(frame, RaftRequest.Append, term: 2, after: 1, maxBytes: 1, completesMajority: false, out last, out _));
         Assert.Equal(1, last); // the header is more already
-        Assert.False(log.TryWriteMessage(frame, RaftRequest.Append, term: 1, after: 0, int.MaxValue, out _, out _));
-        Assert.False(log.TryWriteMessage(frame, RaftRequest.Append, term: 2, after: 5, int.MaxValue, out _, out _));
+        Assert.False(log.TryWriteMessage(frame, RaftRequest.Append, term: 1, after: 0, int.MaxValue, completesMajority: false, out _, out _));
+        Assert.False(log.TryWriteMessage(frame, RaftRequest.Append, term: 2, after: 5, int.MaxValue, completesMajority: false, out _, out _));
     }
 
     /// <summary>A majority may have an entry of an earlier term, and another leader still replace it (Raft, 5.4.2).</summary>

@@ -78,7 +78,7 @@ public sealed class EventLoopTests : IDisposable
         async Task WorkAsync()
         {
             for (; ; signal.Raise())
-                await signal.WaitAsync(enough.Token).ConfigureAwait(false);
+                await signal.WaitAsync(enough.Token);
         }
     }
 
@@ -88,7 +88,7 @@ public sealed class EventLoopTests : IDisposable
         var signal = new WorkSignal();
         foreach (var isLarge in (bool[])[false, true])
         {
-            var onLoop = GoesOnOnLoopAsync(signal.WaitAsync(CancellationToken.None));
+            var onLoop = GoesOnOnLoopAsync(signal.WaitAsync(CancellationToken.None).AsTask());
             await ServeAsync(() => signal.Raise(isLarge ? GoOn.OnPool : GoOn.Here));
             Assert.Equal(!isLarge, await onLoop.WaitAsync(Patience));
         }
@@ -101,7 +101,7 @@ public sealed class EventLoopTests : IDisposable
         foreach (var where in (GoOn[])[GoOn.OnPool, GoOn.Here])
         {
             signal.Hold(until: 1);
-            var onLoop = GoesOnOnLoopAsync(signal.WaitAsync(CancellationToken.None));
+            var onLoop = GoesOnOnLoopAsync(signal.WaitAsync(CancellationToken.None).AsTask());
             signal.Raise(where);
             signal.Raise();
             await ServeAsync(() => signal.Release(1));
@@ -115,7 +115,7 @@ public sealed class EventLoopTests : IDisposable
         var signal = new WorkSignal();
         var onLoop = Task.FromResult(true);
         signal.Raise(GoOn.OnPool);
-        await ServeAsync(() => onLoop = GoesOnOnLoopAsync(signal.WaitAsync(CancellationToken.None)));
+        await ServeAsync(() => onLoop = GoesOnOnLoopAsync(signal.WaitAsync(CancellationToken.None).AsTask()));
         Assert.False(await onLoop.WaitAsync(Patience));
     }
 

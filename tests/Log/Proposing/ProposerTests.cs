@@ -23,6 +23,8 @@ public sealed class ProposerTests
         var proposing = Propose(node, node.Submissions).RunAsync(over.Token);
 
         Assert.Equal(Proposer.MaxEntriesInFlight, node.Log.LastEntryIndex);
+        await node.Log.CommitAsync(1, CancellationToken.None);
+        await Eventually.Until("one more takes its place", () => node.Log.LastEntryIndex == Proposer.MaxEntriesInFlight + 1);
         await over.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => proposing);
     }
@@ -66,7 +68,7 @@ public sealed class ProposerTests
                 return;
             var parcel = new ArrayBufferWriter<byte>();
             submissions.TakeUnsent()!.WriteTo(parcel);
-            proposer.Receive(new(parcel.WrittenSpan.ToArray(), Commands: 1));
+            proposer.Receive(new(parcel.WrittenSpan, commands: 1));
         }
 
         for (var i = 0; i < 3 * Proposer.MaxEntriesInFlight; i++)
@@ -77,7 +79,7 @@ public sealed class ProposerTests
 
         Assert.Equal(Proposer.MaxEntriesInFlight, node.Log.LastEntryIndex);
         var entries = new ArrayBufferWriter<byte>();
-        Assert.True(node.Log.TryWriteMessage(entries, RaftRequest.Append, 0, after: 0, int.MaxValue, out _, out _));
+        Assert.True(node.Log.TryWriteMessage(entries, RaftRequest.Append, 0, after: 0, int.MaxValue, completesMajority: false, out _, out _));
         Assert.True(entries.WrittenSpan.IndexOf("the lone one"u8) > 0);
         await over.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => proposing);

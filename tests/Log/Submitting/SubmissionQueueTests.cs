@@ -39,7 +39,7 @@ public sealed class SubmissionQueueTests
 
         async Task<int> TakeAsync()
         {
-            await _queue.Work.WaitAsync(CancellationToken.None).ConfigureAwait(false); // not to the test runner's context
+            await _queue.Work.WaitAsync(CancellationToken.None);
             return Environment.CurrentManagedThreadId;
         }
     }
@@ -61,7 +61,7 @@ public sealed class SubmissionQueueTests
 
         async Task TakeAsync()
         {
-            await _queue.Work.WaitAsync(CancellationToken.None).ConfigureAwait(false); // not to the test runner's context
+            await _queue.Work.WaitAsync(CancellationToken.None);
             Volatile.Write(ref taker, Environment.CurrentManagedThreadId);
         }
     }

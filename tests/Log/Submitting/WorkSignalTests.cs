@@ -13,7 +13,7 @@ public sealed class WorkSignalTests
         _signal.Raise(GoOn.Here);
 
         await _signal.WaitAsync(CancellationToken.None);
-        var next = _signal.WaitAsync(CancellationToken.None);
+        var next = _signal.WaitAsync(CancellationToken.None).AsTask();
 
         Assert.False(next.IsCompleted);
         _signal.Raise();
@@ -43,7 +43,7 @@ public sealed class WorkSignalTests
         {
             while (true)
             {
-                await _signal.WaitAsync(CancellationToken.None).ConfigureAwait(false);
+                await _signal.WaitAsync(CancellationToken.None);
                 rounds++;
             }
         }
@@ -60,7 +60,7 @@ public sealed class WorkSignalTests
 
         async Task<int> LoopAsync()
         {
-            await _signal.WaitAsync(CancellationToken.None).ConfigureAwait(false);
+            await _signal.WaitAsync(CancellationToken.None);
             return Environment.CurrentManagedThreadId;
         }
     }
@@ -69,13 +69,13 @@ public sealed class WorkSignalTests
     public async Task A_wait_that_is_cancelled_makes_room_for_the_next_and_takes_no_raise()
     {
         using var ending = new CancellationTokenSource();
-        var cancelled = _signal.WaitAsync(ending.Token);
+        var cancelled = _signal.WaitAsync(ending.Token).AsTask();
         await ending.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => cancelled);
 
         _signal.Raise();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => _signal.WaitAsync(ending.Token));
-        Assert.True(_signal.WaitAsync(CancellationToken.None).IsCompleted);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => _signal.WaitAsync(ending.Token).AsTask());
+        Assert.True(_signal.WaitAsync(CancellationToken.None).AsTask().IsCompleted);
     }
 
     /// <summary>Whoever is faster, the raise or the end: the wait ends once, and no end of an earlier wait reaches a later one.</summary>
@@ -85,13 +85,13 @@ public sealed class WorkSignalTests
         for (var round = 0; round < 5_000; round++)
         {
             using var ending = new CancellationTokenSource();
-            var wait = _signal.WaitAsync(ending.Token);
+            var wait = _signal.WaitAsync(ending.Token).AsTask();
             var raising = Task.Run(() => _signal.Raise(round % 2 == 0 ? GoOn.Here : GoOn.Later));
             var cancelling = Task.Run(ending.Cancel);
             await Task.WhenAll(raising, cancelling);
             await wait.ContinueWith(static _ => { }, TaskScheduler.Default);
 
-            var next = _signal.WaitAsync(CancellationToken.None);
+            var next = _signal.WaitAsync(CancellationToken.None).AsTask();
             Assert.Equal(wait.IsCanceled, next.IsCompleted); // the raise that did not end the one ends the other
             if (!next.IsCompleted)
                 _signal.Raise();
@@ -105,7 +105,7 @@ public sealed class WorkSignalTests
         var held = new WorkSignal(holdMs: long.MaxValue);
         held.Hold(until: 5);
         held.Raise();
-        var wait = held.WaitAsync(CancellationToken.None);
+        var wait = held.WaitAsync(CancellationToken.None).AsTask();
         held.Raise(GoOn.Here);
         held.Release(4);
         Assert.False(wait.IsCompleted);
@@ -113,7 +113,7 @@ public sealed class WorkSignalTests
         Assert.True(wait.IsCompleted);
 
         // One release for all that was raised.
-        Assert.False(held.WaitAsync(CancellationToken.None).IsCompleted);
+        Assert.False(held.WaitAsync(CancellationToken.None).AsTask().IsCompleted);
     }
 
     [Fact]
@@ -121,7 +121,7 @@ public sealed class WorkSignalTests
     {
         var held = new WorkSignal(holdMs: long.MaxValue);
         held.Hold(until: 5);
-        var wait = held.WaitAsync(CancellationToken.None);
+        var wait = held.WaitAsync(CancellationToken.None).AsTask();
         held.Release(6);
         Assert.False(wait.IsCompleted);
         held.Raise(GoOn.Here);
@@ -134,15 +134,36 @@ public sealed class WorkSignalTests
     {
         var held = new WorkSignal(holdMs: 0);
         held.Hold(until: 5);
-        var wait = held.WaitAsync(CancellationToken.None);
+        var wait = held.WaitAsync(CancellationToken.None).AsTask();
         held.Raise(GoOn.Here);
         Assert.True(wait.IsCompleted);
     }
 
     [Fact]
+    public void Waits_leave_no_garbage()
+    {
+        const int Rounds = 10_000;
+        using var never = new CancellationTokenSource();
+        var rounds = 0;
+        _ = LoopAsync();
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        for (var round = 0; round < Rounds; round++)
+            _signal.Raise(GoOn.Here);
+
+        Assert.Equal((Rounds, 0L), (rounds, (GC.GetAllocatedBytesForCurrentThread() - before) / Rounds));
+
+        async Task LoopAsync()
+        {
+            for (; ; rounds++)
+                await _signal.WaitAsync(never.Token);
+        }
+    }
+
+    [Fact]
     public void Two_loops_cannot_wait_at_once()
     {
-        _ = _signal.WaitAsync(CancellationToken.None);
+        _ = _signal.WaitAsync(CancellationToken.None).AsTask();
         Assert.Throws<InvalidOperationException>(() => { _ = _signal.WaitAsync(CancellationToken.None); });
     }
 
