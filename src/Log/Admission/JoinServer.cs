@@ -8,7 +8,7 @@ namespace AdvoCache.Log;
 /// What a node does for others that have no log, or one that ends too early: tells what it is itself, sends its snapshot, and as the leader
 /// lets them in. Letting in is safe because the change that gives the joining node its new incarnation is committed without it, by a
 /// majority of nodes in this leader's term: so no later term can hold a vote of its former self, and everything that its former self may
-/// have acknowledged stands before that change.
+/// have acknowledged is on this leader's medium when that change shuts it out, and goes into the state that it gets.
 /// </summary>
 internal sealed class JoinServer(
     MemberDirectory members, RaftPeers peers, DurableLog log, ReplicatedStore store, MembershipChanges changes, Func<bool> isLeading, ILogger logger)
@@ -39,8 +39,8 @@ internal sealed class JoinServer(
             await link.SendAsync(LinkHandshake.Refused(problem), token);
             return;
         }
-        // What the node's former self has helped to commit may not be applied yet.
-        await log.WaitForApplyAsync(log.LastCommittedEntryIndex, token);
+        // What the node's former self has helped to commit may not be applied yet, nor known here to be committed (docs/adr/0055).
+        await log.WaitForApplyAsync(log.LastSyncedEntryIndex, term.Leadership).WaitAsync(token);
         await Task.Yield(); // off the socket's thread, on which Raft may wait, and off the applier's
         var (state, entry, entryTerm) = store.Copy();
         using (state)
