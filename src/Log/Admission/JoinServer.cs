@@ -40,7 +40,7 @@ internal sealed class JoinServer(
             return;
         }
         // What the node's former self has helped to commit may not be applied yet, nor known here to be committed (docs/adr/0055).
-        await log.WaitForApplyAsync(log.LastSyncedEntryIndex, term.Leadership).WaitAsync(token);
+        await log.WaitForApplyAsync(log.LastSyncedEntryIndex, token);
         await Task.Yield(); // off the socket's thread, on which Raft may wait, and off the applier's
         var (state, entry, entryTerm) = store.Copy();
         using (state)
