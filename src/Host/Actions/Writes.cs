@@ -30,7 +30,7 @@ internal static class Writes
     internal static ValueTask LockAsync(ClientConnection connection, Request request)
     {
         if (request.Key.Length > Opening.MaxNameBytes)
-            return RefuseLongNameAsync(connection);
+            return connection.SettleAndRefuseAsync(ErrorCode.BadRequest, "lock name longer than 2048 bytes");
         var ttl = Durations.LeapMs
             + (request.LockTtlSeconds > 0 ? Durations.FromSeconds(request.LockTtlSeconds) : Durations.From(connection.Services.Settings.LockTtl));
         if (request.IfToken is { } token)
@@ -44,12 +44,6 @@ internal static class Writes
         => request.IfToken is { } token
             ? connection.WriteAsync(new BreakLock(request.Key, token), RequestAction.Unlock, request.Key)
             : connection.WriteAsync(new UnlockKey(request.Key), RequestAction.Unlock, request.Key);
-
-    private static async ValueTask RefuseLongNameAsync(ClientConnection connection)
-    {
-        await connection.SettleAsync();
-        connection.Refuse(ErrorCode.BadRequest, "lock name longer than 2048 bytes"u8);
-    }
 
     private static ValueTask PutAsync(ClientConnection connection, Request request, RequestAction action, ReadOnlyMemory<byte> value)
         => connection.WriteAsync(new Set(request.Key, value, TtlOf(connection, request), request.Jitter, ConditionOf(request)), action, request.Key);
