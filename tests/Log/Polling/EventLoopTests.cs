@@ -88,7 +88,7 @@ public sealed class EventLoopTests : IDisposable
         var signal = new WorkSignal();
         foreach (var isLarge in (bool[])[false, true])
         {
-            var onLoop = GoesOnOnLoopAsync(signal.WaitAsync(CancellationToken.None).AsTask());
+            var onLoop = GoesOnOnLoopAsync(signal.WaitAsync(CancellationToken.None));
             await ServeAsync(() => signal.Raise(isLarge ? GoOn.OnPool : GoOn.Here));
             Assert.Equal(!isLarge, await onLoop.WaitAsync(Patience));
         }
@@ -101,7 +101,7 @@ public sealed class EventLoopTests : IDisposable
         foreach (var where in (GoOn[])[GoOn.OnPool, GoOn.Here])
         {
             signal.Hold(until: 1);
-            var onLoop = GoesOnOnLoopAsync(signal.WaitAsync(CancellationToken.None).AsTask());
+            var onLoop = GoesOnOnLoopAsync(signal.WaitAsync(CancellationToken.None));
             signal.Raise(where);
             signal.Raise();
             await ServeAsync(() => signal.Release(1));
@@ -115,7 +115,7 @@ public sealed class EventLoopTests : IDisposable
         var signal = new WorkSignal();
         var onLoop = Task.FromResult(true);
         signal.Raise(GoOn.OnPool);
-        await ServeAsync(() => onLoop = GoesOnOnLoopAsync(signal.WaitAsync(CancellationToken.None).AsTask()));
+        await ServeAsync(() => onLoop = GoesOnOnLoopAsync(signal.WaitAsync(CancellationToken.None)));
         Assert.False(await onLoop.WaitAsync(Patience));
     }
 
@@ -133,6 +133,13 @@ public sealed class EventLoopTests : IDisposable
     private static async Task<bool> GoesOnOnLoopAsync(Task awaited)
     {
         await awaited.ConfigureAwait(false);
+        return EventLoop.IsCurrent;
+    }
+
+    /// <summary>Not by way of a task: the pool might complete that before it is awaited.</summary>
+    private static async Task<bool> GoesOnOnLoopAsync(WorkSignal.Wait awaited)
+    {
+        await awaited;
         return EventLoop.IsCurrent;
     }
 
