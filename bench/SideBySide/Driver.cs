@@ -49,7 +49,7 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
         {
             WarmUp(targets);
             var comparison = new Comparison(targets, _results, Rounds, _meter, Console.WriteLine);
-            if (works.Contains("requests") || works.Contains("half"))
+            if (works.Contains("requests"))
                 comparison.Requests(Requests.Where(work => IsWanted(work.Name)));
             if (works.Contains("more"))
                 comparison.Requests(MoreRequests.Where(work => IsWanted(work.Name)));

@@ -28,12 +28,9 @@ internal sealed class Comparison(IReadOnlyList<Target> targets, Results results,
         note(results.Table(FailoverWork.Name));
     }
 
+    /// <summary>Of what the target did just before: half of what it did minutes ago may be all that it does now, or a quarter.</summary>
     internal void HalfLoad(RequestWork work)
-    {
-        var name = $"{work.Name} at half load";
-        Repeat(name, target => work.Suits(target) && results.Find(work.Name, target.Name) is not null,
-            target => work.MeasureSteady(target, meter, results.Find(work.Name, target.Name)!.PerSecond / 2));
-    }
+        => Repeat($"{work.Name} at half load", work.Suits, target => work.MeasureSteady(target, meter, work.Measure(target, meter).PerSecond / 2));
 
     internal void BusyMachine(RequestWork work, string scratch)
     {
