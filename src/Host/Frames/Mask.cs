@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Numerics;
 
 namespace AdvoCache.Host.Frames;
@@ -15,8 +16,10 @@ internal readonly record struct Mask(uint Key)
         var key = Vector.AsVectorByte(new Vector<uint>(Key));
         for (; payload.Length >= Vector<byte>.Count; payload = payload[Vector<byte>.Count..])
             (new Vector<byte>(payload) ^ key).CopyTo(payload);
+        for (; payload.Length >= Bytes; payload = payload[Bytes..])
+            BinaryPrimitives.WriteUInt32LittleEndian(payload, BinaryPrimitives.ReadUInt32LittleEndian(payload) ^ Key);
         for (var at = 0; at < payload.Length; at++)
-            payload[at] ^= (byte)(Key >> (8 * (at % Bytes)));
+            payload[at] ^= (byte)(Key >> (8 * at));
         return next;
     }
 }
