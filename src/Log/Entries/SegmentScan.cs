@@ -86,7 +86,7 @@ internal sealed class SegmentScan(string directory, long snapshotIndex, List<Seg
             }
             if (record.Index == _next)
             {
-                slots.Add(new(segment, offset, record.Length, record.Term));
+                slots.Add(new(offset, record.Length, record.Term));
                 _next++;
             }
             _committed = Math.Max(_committed, record.Committed);

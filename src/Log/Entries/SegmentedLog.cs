@@ -76,7 +76,7 @@ internal sealed class SegmentedLog
         var segment = _segments is [.., var last] && last.Length < _segmentBytes ? last : AddSegment();
         var bytes = Record.HeaderBytes + payload.Length;
         Record.Write(_recent.Take(segment, segment.Length, Last + 1, bytes, unread), segment.Salt, Last + 1, term, committed, payload);
-        _slots.Add(new(segment, segment.Length, payload.Length, term));
+        _slots.Add(new(segment.Length, payload.Length, term));
         segment.Length += bytes;
         Last++;
     }
@@ -114,7 +114,7 @@ internal sealed class SegmentedLog
         ref readonly var slot = ref CollectionsMarshal.AsSpan(_slots)[SlotOf(index)];
         return _recent.TryGet(index, slot.Offset, slot.Length, out var payload)
             ? new(slot.Term, payload)
-            : new(slot.Term, slot.Segment, slot.Offset + Record.HeaderBytes, slot.Length);
+            : new(slot.Term, _segments[SegmentOf(index)], slot.Offset + Record.HeaderBytes, slot.Length);
     }
 
     /// <summary>Forgets the entries behind one.</summary>
@@ -129,11 +129,11 @@ internal sealed class SegmentedLog
         }
         var slot = _slots[SlotOf(index)];
         var end = slot.Offset + Record.HeaderBytes + slot.Length;
-        var kept = _segments.IndexOf(slot.Segment) + 1;
+        var kept = SegmentOf(index) + 1;
         ChangeFiles(() =>
         {
             DeleteFrom(kept);
-            slot.Segment.Cut(end);
+            _segments[kept - 1].Cut(end);
         });
         _segments.RemoveRange(kept, _segments.Count - kept);
         _slots.RemoveRange(SlotOf(index) + 1, _slots.Count - SlotOf(index) - 1);
@@ -156,15 +156,13 @@ internal sealed class SegmentedLog
     /// <summary>Takes the segments with nothing behind an index out of the log, the oldest first.</summary>
     internal List<Segment> TakeBefore(long index)
     {
-        var taken = new List<Segment>();
-        while (_segments.Count > 1 && _segments[1].First <= index + 1)
-        {
-            taken.Add(_segments[0]);
-            _baseTerm = TermOf(_segments[1].First - 1);
-            _slots.RemoveRange(0, SlotOf(_segments[1].First));
-            First = _segments[1].First;
-            _segments.RemoveAt(0);
-        }
+        var taken = _segments.GetRange(0, SegmentOf(index + 1));
+        if (taken.Count == 0)
+            return taken;
+        _segments.RemoveRange(0, taken.Count);
+        _baseTerm = TermOf(_segments[0].First - 1);
+        _slots.RemoveRange(0, SlotOf(_segments[0].First));
+        First = _segments[0].First;
         return taken;
     }
 
@@ -219,6 +217,18 @@ internal sealed class SegmentedLog
 
     private int SlotOf(long index) => (int)(index - First);
 
-    /// <summary>Where an entry's record begins, and what of it is needed without reading it.</summary>
-    internal readonly record struct Slot(Segment Segment, int Offset, int Length, long Term);
+    /// <summary>The number of the last segment that begins no later than with that entry, or 0.</summary>
+    private int SegmentOf(long index)
+    {
+        var number = 0;
+        while (number + 1 < _segments.Count && _segments[number + 1].First <= index)
+            number++;
+        return number;
+    }
+
+    /// <summary>
+    /// Where an entry's record begins in its segment, and what of it is needed without reading it. It has no references: the garbage collector would follow
+    /// hundreds of thousands while all threads stand still.
+    /// </summary>
+    internal readonly record struct Slot(int Offset, int Length, long Term);
 }

@@ -186,8 +186,14 @@ internal sealed class SnapshotStore
             using (var output = new FileStream(part, FileMode.Create, FileAccess.Write, FileShare.None, SmallBytes))
             {
                 SnapshotFormat.WriteHeader(output, entry, term);
+                var courtesy = new Courtesy();
                 while (state.TryReadNext(out var block))
+                {
                     SnapshotFormat.WriteBlock(output, block);
+                    // From then on the log takes more room for as long as this lasts.
+                    if (Volatile.Read(ref _bytesSince) < _logBytesBetween / BehindPart)
+                        courtesy.GiveWay();
+                }
                 output.Flush();
                 Medium.Sync(output.SafeFileHandle);
                 length = output.Length;
