@@ -135,8 +135,9 @@ public sealed partial class CacheNode
         limit.CancelAfter(_options.NodeLostAfter);
         try
         {
-            var link = await LinkClient.OpenAsync(
-                leader.LinkAddress, new(LinkPurpose.Follow, _members.Name, _members.Incarnation, _linkId), _options.Secret, _touched, _members, Clock, Gossip, limit.Token);
+            var socket = await LinkSocket.OpenAsync(
+                leader.LinkAddress, new(LinkPurpose.Follow, _members.Name, _members.Incarnation, _linkId), _options.Secret, limit.Token, _options.Loops);
+            var link = await LinkClient.OpenAsync(socket, _touched, _members, Clock, () => _log.Promises.Term, Gossip, limit.Token);
             _unlinkedSince = null;
             return link;
         }

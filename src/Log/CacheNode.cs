@@ -173,9 +173,9 @@ public sealed partial class CacheNode : IAsyncDisposable
 
     /// <summary>After this, <see cref="Read{TArgument,TResult}"/> sees every change acknowledged before the call; false: not confirmed in time.</summary>
 #if PLANTED_BUGS
-    public Task<bool> PassReadBarrierAsync(bool isShort = false) => Planted.Has(Planted.WeakReads) ? Task.FromResult(true) : _reads.PassAsync(isShort);
+    public ValueTask<bool> PassReadBarrierAsync(bool isShort = false) => Planted.Has(Planted.WeakReads) ? new(true) : _reads.PassAsync(isShort);
 #else
-    public Task<bool> PassReadBarrierAsync(bool isShort = false) => _reads.PassAsync(isShort);
+    public ValueTask<bool> PassReadBarrierAsync(bool isShort = false) => _reads.PassAsync(isShort);
 #endif
 
     /// <summary>Ends what is due by this node's clock, on all nodes; returns when this node has applied it (false: not in time).</summary>

@@ -43,7 +43,7 @@ public sealed class CacheNodeTests : IDisposable
             Assert.True(await one.Node.PassReadBarrierAsync());
             Assert.Equal($"{round}", one.Value("a"));
         }
-        Assert.All(await Task.WhenAll(Enumerable.Range(0, 500).Select(_ => one.Node.PassReadBarrierAsync())), Assert.True);
+        Assert.All(await Task.WhenAll(Enumerable.Range(0, 500).Select(_ => one.Node.PassReadBarrierAsync().AsTask())), Assert.True);
     }
 
     [Fact]

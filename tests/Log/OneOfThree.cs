@@ -1,3 +1,4 @@
+using AdvoCache.Core;
 using AdvoCache.Log;
 using AdvoCache.Tests.Support;
 
@@ -46,6 +47,23 @@ internal sealed class OneOfThree : IAsyncDisposable
         DataDirectory = directory,
         Secret = System.Text.Encoding.UTF8.GetBytes(secret),
     };
+
+    /// <summary>Appends an entry without commands.</summary>
+    internal long Append() => Log.Append(Log.Promises.Term, Codec.Entries.Of(new Moment(1)));
+
+    internal Task AppendSyncedAsync()
+    {
+        var index = Append();
+        return Eventually.Until("it is synced", () => Log.LastSyncedEntryIndex == index);
+    }
+
+    /// <summary>A leadership of the present term, without an election.</summary>
+    internal LeaderTerm Lead(CancellationToken leadership = default)
+    {
+        var clock = new ClusterClock(TimeProvider.System);
+        var proposer = new Proposer(Log, Raft.Replication, Raft.Term, Submissions, new(), clock, static () => new(1), Quiet.Logger);
+        return new(Log, Raft.Replication, Raft.Term, firstEntry: 0, proposer, clock, new(), leadership);
+    }
 
     public async ValueTask DisposeAsync()
     {

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using AdvoCache.Core;
 using AdvoCache.Host.Connections;
 using AdvoCache.Host.Fanout;
@@ -13,20 +12,25 @@ namespace AdvoCache.Host.Actions;
 /// </summary>
 internal sealed class Reads(CacheNode node, SheetUses uses)
 {
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))] // once for each batch
-    internal async ValueTask CarryOutAsync(ClientConnection connection, ReadBatch batch)
+    /// <summary>Completes when the batch may be answered; false: no majority has confirmed it in time.</summary>
+    internal ValueTask<bool> ConfirmAsync(ClientConnection connection, ReadBatch batch)
     {
+        if (!batch.NeedsConfirmation)
+            return new(true);
         // A follower's touches travel with its request for confirmation, so they are in the log before any later write of anybody.
-        var isTouched = batch.NeedsConfirmation && !node.IsLeading;
-        if (batch.NeedsConfirmation)
+        batch.IsTouched = !node.IsLeading;
+        if (batch.IsTouched)
+            node.Read((this, connection, batch), static (store, work) => work.Item1.TouchAll(store, work.connection, work.batch));
+        return node.PassReadBarrierAsync(batch.IsShort);
+    }
+
+    /// <summary>Answers a batch, with what came of <see cref="ConfirmAsync"/>.</summary>
+    internal async ValueTask AnswerAsync(ClientConnection connection, ReadBatch batch, bool isConfirmed)
+    {
+        if (!isConfirmed)
         {
-            if (isTouched)
-                node.Read((this, connection, batch), static (store, work) => work.Item1.TouchAll(store, work.connection, work.batch));
-            if (!await node.PassReadBarrierAsync(batch.IsShort))
-            {
-                RefuseFrom(0, connection, batch);
-                return;
-            }
+            RefuseFrom(0, connection, batch);
+            return;
         }
 
         // One moment for the whole batch: what is due by then is ended once, however much comes due meanwhile.
@@ -35,7 +39,7 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
         {
             // A client that asks faster than it reads waits here, not the applier.
             await connection.Outbox.HasRoomAsync();
-            var work = new Work(this, connection, batch, next, now, isTouched);
+            var work = new Work(this, connection, batch, next, now);
             (next, var isDue) = node.Read(work, static (store, work) => work.Reads.AnswerFrom(store, work));
             if (isDue && !await node.EvictDueAsync())
             {
@@ -109,7 +113,7 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
             HasVersion = true,
             TtlMs = batch[read].WithTtl ? entry.ExpiresAt.Milliseconds - work.Now.Milliseconds : 0,
         });
-        if (!work.IsTouched)
+        if (!batch.IsTouched)
             node.Touch(new(sheet.Number, entry.Slot));
         return true;
     }
@@ -126,5 +130,5 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
         return connection.Opened is { } opened && store.TryFindSheet(opened.Number, out sheet);
     }
 
-    private readonly record struct Work(Reads Reads, ClientConnection Connection, ReadBatch Batch, int Next, Moment Now, bool IsTouched);
+    private readonly record struct Work(Reads Reads, ClientConnection Connection, ReadBatch Batch, int Next, Moment Now);
 }

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using System.Text;
 using AdvoCache.Core;
 using AdvoCache.Host.Actions;
@@ -325,7 +324,7 @@ internal sealed class ClientConnection
                 atOnce = 0;
             }
             if (!receiving.IsCompleted && !_reads.IsEmpty)
-                await FlushReadsAsync();
+                await AnswerReadsAsync(await ConfirmReadsAsync()); // FlushReadsAsync would be garbage for every read
             var waits = !receiving.IsCompleted || _departure is not null;
             if (waits && !TryTurn(from: Turn.Serving, to: Turn.Waiting))
                 await DepartAsync();
@@ -403,10 +402,13 @@ internal sealed class ClientConnection
         _reader.Forget();
     }
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))] // once for each batch of reads
-    private async ValueTask FlushReadsAsync()
+    private async ValueTask FlushReadsAsync() => await AnswerReadsAsync(await ConfirmReadsAsync());
+
+    private ValueTask<bool> ConfirmReadsAsync() => _services.Reads.ConfirmAsync(this, _reads);
+
+    private async ValueTask AnswerReadsAsync(bool isConfirmed)
     {
-        await _services.Reads.CarryOutAsync(this, _reads);
+        await _services.Reads.AnswerAsync(this, _reads, isConfirmed);
         _reads.Clear();
         FlushHere();
     }

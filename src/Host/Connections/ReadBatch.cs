@@ -27,6 +27,9 @@ internal sealed class ReadBatch
     /// <summary>Whether any of them asks for more than this node's own state, and has no confirmation yet.</summary>
     internal bool NeedsConfirmation { get; private set; }
 
+    /// <summary>Whether the uses of its keys are noted already.</summary>
+    internal bool IsTouched { get; set; }
+
     internal QueuedRead this[int index] => _items[index];
 
     internal void Add(RequestAction action, Request request, bool isConfirmed)
@@ -49,7 +52,7 @@ internal sealed class ReadBatch
         else
             _texts.ResetWrittenCount();
         _items.Clear();
-        NeedsConfirmation = false;
+        NeedsConfirmation = IsTouched = false;
     }
 
     internal readonly record struct QueuedRead(RequestAction Action, int Start, int KeyLength, int IdLength, bool WithTtl);

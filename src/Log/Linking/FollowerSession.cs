@@ -53,7 +53,9 @@ internal sealed class FollowerSession(LinkSocket link, LeaderTerm term, LinkIntr
             case LinkMessage.ConfirmRead:
                 var request = reader.Unsigned();
                 term.TakeTouches(reader.Bytes());
-                _ = ConfirmAsync(request, logger, token);
+                var followersTerm = reader.Signed();
+                if (!reader.Failed)
+                    _ = ConfirmAsync(request, followersTerm, logger, token);
                 return !reader.Failed;
             case LinkMessage.Touches:
                 term.TakeTouches(reader.Bytes());
@@ -72,12 +74,12 @@ internal sealed class FollowerSession(LinkSocket link, LeaderTerm term, LinkIntr
         }
     }
 
-    private async Task ConfirmAsync(ulong request, ILogger logger, CancellationToken token)
+    private async Task ConfirmAsync(ulong request, long followersTerm, ILogger logger, CancellationToken token)
     {
         long entry;
         try
         {
-            entry = await term.ConfirmReadAsync(token);
+            entry = await term.ConfirmReadAsync(follower.Name, followersTerm, token);
         }
         catch (Exception failed) when (failed is not OutOfMemoryException)
         {

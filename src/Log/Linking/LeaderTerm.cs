@@ -23,6 +23,8 @@ internal sealed class LeaderTerm(
     /// <summary>Cancelled when the leadership ends.</summary>
     internal CancellationToken Leadership { get; } = leadership;
 
+    CancellationToken IReadRoute.Closed => Leadership;
+
     /// <summary>Makes a link the current one of its id; answers the number of the last parcel taken from an earlier one.</summary>
     internal long Welcome(LinkSocket link, ulong linkId, string name)
     {
@@ -96,15 +98,27 @@ internal sealed class LeaderTerm(
 
     internal void TakeTouches(ReadOnlyMemory<byte> encoded) => touched.AddEncoded(encoded);
 
-    public async Task<long> ConfirmReadAsync(CancellationToken token)
+    public ValueTask<long> ConfirmReadAsync(CancellationToken token) => ConfirmReadAsync(hasMajority: false, token);
+
+    /// <summary>The same for a follower, whose question may be all the proof that is needed (docs/adr/0057).</summary>
+    /// <param name="follower">Its name.</param>
+    /// <param name="followersTerm">The term that it was in after its reads had begun.</param>
+    /// <param name="token">Ends the wait for the others.</param>
+    internal async ValueTask<long> ConfirmReadAsync(string follower, long followersTerm, CancellationToken token)
+    {
+        var index = await ConfirmReadAsync(hasMajority: followersTerm == Term && replication.IsMajorityWith(follower), token);
+        replication.TellReaders(follower, Term, index);
+        return index;
+    }
+
+    private async ValueTask<long> ConfirmReadAsync(bool hasMajority, CancellationToken token)
     {
         // The read index (Raft thesis, section 6.4). Not the commit index: a follower may have committed and acknowledged all that is on this medium (docs/adr/0055).
         var index = log.LastSyncedEntryIndex;
-        await replication.ConfirmAsync(Term).WaitAsync(token);
-        // Mostly the same answer has committed it. If the next leader drops it instead, nobody is to wait for it.
-        if (log.LastCommittedEntryIndex < index)
-            await log.WaitForApplyAsync(index, Leadership).WaitAsync(token);
-        if (Leadership.IsCancellationRequested)
+        if (!hasMajority)
+            await replication.ConfirmAsync(Term).WaitAsync(token);
+        // This node is one of the majority. It has a later term before it votes in that, and may hear of the end of its leadership later.
+        if (log.Promises.Term != Term || Leadership.IsCancellationRequested)
             throw new RouteClosedException();
         return index;
     }

@@ -15,17 +15,19 @@ internal sealed class LinkClient : IReadRoute, IAsyncDisposable
     private readonly TouchedEntries _touched;
     private readonly MemberDirectory _members;
     private readonly ClusterClock _clock;
+    private readonly Func<long> _ownTerm;
     private readonly GossipLink _gossip;
     private readonly ConcurrentDictionary<ulong, TaskCompletionSource<long>> _reads = new();
     private readonly CancellationTokenSource _closed = new();
     private ulong _lastRead;
 
-    private LinkClient(LinkSocket socket, TouchedEntries touched, MemberDirectory members, ClusterClock clock, GossipSet gossip)
+    private LinkClient(LinkSocket socket, TouchedEntries touched, MemberDirectory members, ClusterClock clock, Func<long> ownTerm, GossipSet gossip)
     {
         _socket = socket;
         _touched = touched;
         _members = members;
         _clock = clock;
+        _ownTerm = ownTerm;
         _gossip = new(gossip, socket);
     }
 
@@ -39,17 +41,15 @@ internal sealed class LinkClient : IReadRoute, IAsyncDisposable
     internal long LastNumber { get; private set; }
 
     /// <summary>Cancelled when the link has ended.</summary>
-    internal CancellationToken Closed => _closed.Token;
+    public CancellationToken Closed => _closed.Token;
 
-    /// <summary>Opens a link to the leader.</summary>
-    /// <exception cref="WebSocketException">The other side cannot be reached.</exception>
-    /// <exception cref="UnauthorizedAccessException">The other side does not know the secret.</exception>
+    /// <summary>Takes over a link that was opened to follow, and awaits the leader's welcome.</summary>
+    /// <exception cref="WebSocketException">The link broke.</exception>
     /// <exception cref="LinkRefusedException">The other side is not the leader (yet), or this node is no member (any more).</exception>
     internal static async Task<LinkClient> OpenAsync(
-        Uri address, LinkIntroduction introduction, ReadOnlyMemory<byte> secret, TouchedEntries touched, MemberDirectory members, ClusterClock clock,
-        GossipSet gossip, CancellationToken token)
+        LinkSocket socket, TouchedEntries touched, MemberDirectory members, ClusterClock clock, Func<long> ownTerm, GossipSet gossip, CancellationToken token)
     {
-        var link = new LinkClient(await LinkSocket.OpenAsync(address, introduction, secret, token), touched, members, clock, gossip);
+        var link = new LinkClient(socket, touched, members, clock, ownTerm, gossip);
         try
         {
             link.ReadWelcome(await link._socket.ReceiveAsync(token, LinkSocket.MaxHandshakeBytes));
@@ -70,10 +70,10 @@ internal sealed class LinkClient : IReadRoute, IAsyncDisposable
         _socket.Dispose();
     }
 
-    public async Task<long> ConfirmReadAsync(CancellationToken token)
+    public async ValueTask<long> ConfirmReadAsync(CancellationToken token)
     {
         var request = Interlocked.Increment(ref _lastRead);
-        var confirmed = new TaskCompletionSource<long>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var confirmed = new TaskCompletionSource<long>(); // the barrier goes on on the thread that hears the answer
         _reads[request] = confirmed;
         try
         {
@@ -158,12 +158,14 @@ internal sealed class LinkClient : IReadRoute, IAsyncDisposable
     {
         var touches = new ArrayBufferWriter<byte>(64);
         _touched.TryDrain(touches);
-        var message = new ArrayBufferWriter<byte>(touches.WrittenCount + 16);
+        var message = new ArrayBufferWriter<byte>(touches.WrittenCount + 32);
         var writer = new ByteWriter(message);
         writer.Byte((byte)kind);
         if (kind == LinkMessage.ConfirmRead)
             writer.Unsigned(request);
         writer.Bytes(touches.WrittenSpan);
+        if (kind == LinkMessage.ConfirmRead)
+            writer.Signed(_ownTerm());
         await _socket.SendAsync(message.WrittenMemory, token);
     }
 

@@ -21,7 +21,7 @@ internal enum LinkMessage : byte
     /// <summary>Follower: number, then a parcel.</summary>
     Parcel = 6,
 
-    /// <summary>Follower: request number, touches.</summary>
+    /// <summary>Follower: request number, touches, its term.</summary>
     ConfirmRead = 7,
 
     /// <summary>Leader: request number, Raft entry (negative: could not be confirmed), its reading of cluster time.</summary>

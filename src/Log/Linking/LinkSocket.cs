@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Net;
 using System.Net.Sockets;
 using System.Net.WebSockets;
 using System.Runtime.CompilerServices;
@@ -34,8 +35,6 @@ internal sealed class LinkSocket(WebSocket socket) : IDisposable
     private const int UserTimeout = 18;
     private const int LevelTcp = 6;
 
-    private static readonly HttpMessageInvoker Direct = new(new SocketsHttpHandler { UseProxy = false, ConnectCallback = ConnectAsync });
-
     private ArrayBufferWriter<byte> _received = new(4096);
     private readonly SemaphoreSlim _sending = new(1);
     private Task<ReadOnlyMemory<byte>>? _ahead;
@@ -44,13 +43,15 @@ internal sealed class LinkSocket(WebSocket socket) : IDisposable
     /// <summary>Whether no part of a message has come for a while.</summary>
     internal bool IsSilent => Environment.TickCount64 - Volatile.Read(ref _heardAt) > SilenceMs;
 
-    /// <summary>Opens a link to another node and introduces this one.</summary>
+    /// <summary>Opens a link to another node and introduces this one. One of the loops serves it, if any are given.</summary>
     /// <exception cref="WebSocketException">The other side cannot be reached, or does not answer.</exception>
     /// <exception cref="InvalidDataException">The other side speaks another form.</exception>
     /// <exception cref="UnauthorizedAccessException">The other side does not know the secret.</exception>
     /// <exception cref="LinkRefusedException">The other side does not do what was asked.</exception>
-    internal static async Task<LinkSocket> OpenAsync(Uri address, LinkIntroduction introduction, ReadOnlyMemory<byte> secret, CancellationToken token)
+    internal static async Task<LinkSocket> OpenAsync(Uri address, LinkIntroduction introduction, ReadOnlyMemory<byte> secret, CancellationToken token, EventLoops? loops = null)
     {
+        using var direct = new HttpMessageInvoker(
+            new SocketsHttpHandler { UseProxy = false, ConnectCallback = (context, token) => ConnectAsync(context.DnsEndPoint, loops ?? EventLoops.None, token) });
         var webSocket = new ClientWebSocket();
         webSocket.Options.KeepAliveInterval = KeepAliveInterval;
         webSocket.Options.KeepAliveTimeout = KeepAliveTimeout;
@@ -59,7 +60,7 @@ internal sealed class LinkSocket(WebSocket socket) : IDisposable
         limit.CancelAfter(LinkHandshake.Timeout);
         try
         {
-            await webSocket.ConnectAsync(address, Direct, limit.Token);
+            await webSocket.ConnectAsync(address, direct, limit.Token);
             await LinkHandshake.IntroduceAsync(link, introduction, secret, limit.Token);
             return link;
         }
@@ -85,7 +86,11 @@ internal sealed class LinkSocket(WebSocket socket) : IDisposable
         try
         {
             for (; message.Length > PieceBytes; message = message[PieceBytes..])
+            {
                 await socket.SendAsync(message[..PieceBytes], WebSocketMessageType.Binary, endOfMessage: false, token);
+                if (EventLoop.IsCurrent)
+                    await Task.Yield(); // megabytes may follow
+            }
             await socket.SendAsync(message, WebSocketMessageType.Binary, endOfMessage: true, token);
         }
         finally
@@ -141,16 +146,20 @@ internal sealed class LinkSocket(WebSocket socket) : IDisposable
         }
     }
 
-    private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken token)
+    private static void Prepare(Socket socket)
     {
-        var addresses = await HostAddresses.OfSystem.FindAsync(context.DnsEndPoint.Host, token);
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        socket.NoDelay = true;
         if (OperatingSystem.IsLinux())
             socket.SetRawSocketOption(LevelTcp, UserTimeout, BitConverter.GetBytes(SilenceMs));
+    }
+
+    private static async ValueTask<Stream> ConnectAsync(DnsEndPoint address, EventLoops loops, CancellationToken token)
+    {
+        var socket = (await UnwatchedSocket.ConnectAsync(address, token, Prepare)).Socket;
         try
         {
-            await socket.ConnectAsync(addresses, context.DnsEndPoint.Port, token);
-            return new NetworkStream(socket, ownsSocket: true);
+            socket.Blocking = true; // as a NetworkStream demands; nothing blocks
+            return loops.StreamOf(socket);
         }
         catch
         {

@@ -13,7 +13,7 @@ internal sealed class EventLoop : IDisposable
     private static readonly TimeSpan LongestSleep = TimeSpan.FromSeconds(1);
 
     /// <summary>A round that takes longer is interrupted for what would follow it.</summary>
-    private static readonly TimeSpan TurnsEvery = TimeSpan.FromMicroseconds(1500);
+    internal static readonly TimeSpan TurnsEvery = TimeSpan.FromMicroseconds(1500);
 
     [ThreadStatic]
     private static EventLoop? _current;
@@ -143,13 +143,16 @@ internal sealed class EventLoop : IDisposable
         return _later.Count > 0 ? TimeSpan.Zero : maySleep;
     }
 
-    /// <summary>Not what that leaves for later itself: it might never end.</summary>
+    /// <summary>Not what that leaves for later itself: it might never end. What takes long is interrupted for the sockets.</summary>
     private void DoWhatWasLeft()
     {
+        var began = Stopwatch.GetTimestamp();
         for (var left = _later.Count; left > 0; left--)
         {
             var (work, state) = _later.Dequeue();
             work(state);
+            if (Stopwatch.GetElapsedTime(began) >= TurnsEvery)
+                return;
         }
     }
 }

@@ -148,6 +148,19 @@ internal sealed class RaftSession : IDisposable
         }
     }
 
+    /// <summary>Reads of the member's clients wait for an entry: it is told now what it may commit, and the rest without a pause.</summary>
+    internal void TellReaders(long term, long index)
+    {
+        lock (_gate)
+        {
+            if (_followedTerm != term || _told >= index)
+                return;
+            _awaited = Math.Max(_awaited, index);
+            if (index < _next)
+                TellNow();
+        }
+    }
+
     /// <summary>For who has taken answers and will not look again: no news waits for a pause.</summary>
     internal void TellWhatWaits()
     {

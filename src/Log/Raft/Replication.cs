@@ -30,6 +30,9 @@ internal sealed class Replication(RaftNode raft, DurableLog log)
     /// </summary>
     internal bool CompletesMajority(RaftMember member) => raft.Others is [var one, var other] && (member == one || member == other);
 
+    /// <summary>Whether the node of that name and this one are a majority of the voters.</summary>
+    internal bool IsMajorityWith(string name) => raft.Others is var others && Needed(others) == 1 && Find(others, name) is not null;
+
     /// <summary>Sends the entries that this node has appended.</summary>
     /// <param name="term">That this node leads in.</param>
     /// <param name="awaited">An entry that others wait for, and are to be told of at once when it is committed; or 0.</param>
@@ -51,6 +54,9 @@ internal sealed class Replication(RaftNode raft, DurableLog log)
         foreach (var member in raft.Others)
             member.Session?.Tell(term);
     }
+
+    /// <summary>To be called when reads at the member of that name wait for an entry.</summary>
+    internal void TellReaders(string name, long term, long index) => Find(raft.Others, name)?.Session?.TellReaders(term, index);
 
     /// <summary>Completes when a majority has confirmed, after this call, that it follows this leader.</summary>
     /// <exception cref="RouteClosedException">Not enough of them do.</exception>
@@ -98,6 +104,16 @@ internal sealed class Replication(RaftNode raft, DurableLog log)
     {
         var last = log.LastEntryIndex;
         return [.. raft.Others.Select(member => new FollowerStatus(member.Name, member.Session?.Matched(term) is >= 0 and var matched ? Math.Max(0, last - matched) : null))];
+    }
+
+    private static RaftMember? Find(RaftMember[] members, string name)
+    {
+        foreach (var member in members)
+        {
+            if (member.Name == name)
+                return member;
+        }
+        return null;
     }
 
     /// <summary>Has the library look after members that do not follow, now instead of with the next heartbeat.</summary>

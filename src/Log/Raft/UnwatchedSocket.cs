@@ -4,7 +4,7 @@ using System.Net.Sockets;
 namespace AdvoCache.Log;
 
 /// <summary>
-/// The first messages on a socket that <see cref="RaftConnection"/> reads on a thread of its own later. What the runtime has awaited on a socket once, it watches as
+/// The first messages on a socket that <see cref="RaftConnection"/> reads on a thread of its own later, or an event loop does. What the runtime has awaited on a socket once, it watches as
 /// long as that is open, and wakes a thread of its own for all that arrives, in vain. So this looks again and again instead, for as long as a handshake takes.
 /// </summary>
 internal sealed class UnwatchedSocket : IDisposable
@@ -28,8 +28,9 @@ internal sealed class UnwatchedSocket : IDisposable
     /// <summary>Connects to the first of a host's addresses that answers.</summary>
     /// <param name="endPoint">An address, or a name with its port.</param>
     /// <param name="token">Ends the attempt.</param>
+    /// <param name="prepare">Sets the options of each socket before it connects.</param>
     /// <exception cref="SocketException">None does, or there is none.</exception>
-    internal static async Task<UnwatchedSocket> ConnectAsync(EndPoint endPoint, CancellationToken token)
+    internal static async Task<UnwatchedSocket> ConnectAsync(EndPoint endPoint, CancellationToken token, Action<Socket>? prepare = null)
     {
         IPEndPoint[] candidates = endPoint is DnsEndPoint named
             ? [.. (await HostAddresses.OfSystem.FindAsync(named.Host, token)).Select(address => new IPEndPoint(address, named.Port))]
@@ -40,6 +41,7 @@ internal sealed class UnwatchedSocket : IDisposable
             var socket = new UnwatchedSocket(new(candidate.AddressFamily, SocketType.Stream, ProtocolType.Tcp));
             try
             {
+                prepare?.Invoke(socket.Socket);
                 await socket.ConnectToAsync(candidate, token);
                 return socket;
             }

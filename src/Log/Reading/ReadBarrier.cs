@@ -18,6 +18,7 @@ internal sealed class ReadBarrier(ReplicatedStore store, Func<IReadRoute?> route
     private readonly SemaphoreSlim _slots = new(MaxUnderWay);
     private readonly List<ReadGroup> _underWay = new(MaxUnderWay);
     private ReadGroup? _next;
+    private int _lastCount;
     private bool _isClosed;
     private bool _isOver;
     private long _confirmations;
@@ -27,10 +28,10 @@ internal sealed class ReadBarrier(ReplicatedStore store, Func<IReadRoute?> route
 
     /// <summary>Completes when a read of this node's store is linearizable; false when no majority confirmed it in time.</summary>
     /// <param name="isShort">What the caller does then takes microseconds.</param>
-    internal Task<bool> PassAsync(bool isShort = false) => JoinAsync(isShort, isProbe: false);
+    internal ValueTask<bool> PassAsync(bool isShort = false) => JoinAsync(isShort, isProbe: false);
 
     /// <summary>The same, also while the barrier is closed.</summary>
-    internal Task<bool> ProbeAsync() => JoinAsync(isShort: false, isProbe: true);
+    internal Task<bool> ProbeAsync() => JoinAsync(isShort: false, isProbe: true).AsTask();
 
     /// <summary>Fails those who wait, and who comes until it is opened again, at once.</summary>
     internal void Close()
@@ -75,14 +76,14 @@ internal sealed class ReadBarrier(ReplicatedStore store, Func<IReadRoute?> route
         }
     }
 
-    private Task<bool> JoinAsync(bool isShort, bool isProbe)
+    private ValueTask<bool> JoinAsync(bool isShort, bool isProbe)
     {
-        Task<bool> passed;
+        ValueTask<bool> passed;
         lock (_gate)
         {
             if (_isOver || (_isClosed && !isProbe))
-                return Task.FromResult(false);
-            passed = (_next ??= new()).Join(isShort);
+                return new(false);
+            passed = (_next ??= new(_lastCount)).JoinAsync(isShort);
         }
         _wanted.Raise();
         return passed;
@@ -95,6 +96,7 @@ internal sealed class ReadBarrier(ReplicatedStore store, Func<IReadRoute?> route
         lock (_gate)
         {
             (batch, _next) = (_next, null);
+            _lastCount = batch?.Count ?? 0;
             if (batch is not null)
                 _underWay.Add(batch);
         }
@@ -126,7 +128,8 @@ internal sealed class ReadBarrier(ReplicatedStore store, Func<IReadRoute?> route
                 if (route() is { } open)
                 {
                     var entry = await open.ConfirmReadAsync(either.Token);
-                    await store.WaitForEntryAsync(entry, either.Token);
+                    // It may not be committed yet. If the next leader drops it instead, nobody is to wait for it.
+                    await store.WaitForEntryAsync(entry, either.Token).WaitAsync(open.Closed);
                     Interlocked.Increment(ref _confirmations);
                     return true;
                 }
@@ -152,8 +155,11 @@ internal sealed class ReadBarrier(ReplicatedStore store, Func<IReadRoute?> route
 /// <summary>A way to the leader for reads.</summary>
 internal interface IReadRoute
 {
+    /// <summary>Cancelled when it leads there no more.</summary>
+    CancellationToken Closed { get; }
+
     /// <summary>The Raft entry that a read has to see, confirmed by a majority after this call began.</summary>
-    Task<long> ConfirmReadAsync(CancellationToken token);
+    ValueTask<long> ConfirmReadAsync(CancellationToken token);
 }
 
 /// <summary>The way to the leader is gone; there will be another.</summary>

@@ -1,39 +1,67 @@
+using System.Threading.Tasks.Sources;
+
 namespace AdvoCache.Log;
 
 /// <summary>
 /// The reads that share one confirmation. Short ones go on on the event loop that took them, if that also hears the confirmation: waking another thread would cost more than
-/// their answers take. All others go on in the pool. Invariant: nobody joins once it may be answered.
+/// their answers take. All others go on in the pool. Invariant: nobody joins once it may be answered, and the first answer stands.
 /// </summary>
-internal sealed class ReadGroup
+/// <param name="expected">About how many will join.</param>
+internal sealed class ReadGroup(int expected = 0) : IValueTaskSource<bool>
 {
-    /// <summary>With more a loop does better to take the next requests meanwhile.</summary>
-    private const int MaxOnLoops = 16;
+    /// <summary>So many small answers take about a millisecond; with more the loop is to have help.</summary>
+    private const int MaxOnLoops = 128;
 
-    private readonly TaskCompletionSource<bool> _inPool = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    /// <summary>The tokens by which it is awaited. It is never used again, so they need not tell its uses apart.</summary>
+    private const short ShortRead = 0, LongRead = 1;
 
-    /// <summary>A task for each: of those who await the same, only the first goes on where it is completed.</summary>
-    private readonly List<(EventLoop Loop, TaskCompletionSource<bool> Passed)> _onLoops = [];
+    private readonly List<(EventLoop? Loop, Action<object?> GoOn, object? State)> _waiting = new(expected);
+    private volatile bool _isAnswered;
+    private bool _hasPassed;
 
-    /// <summary>Under the barrier's gate.</summary>
-    internal Task<bool> Join(bool isShort)
-    {
-        if (!isShort || _onLoops.Count == MaxOnLoops || EventLoop.Current is not { } loop)
-            return _inPool.Task;
-        _onLoops.Add((loop, new()));
-        return _onLoops[^1].Passed.Task;
-    }
+    /// <summary>How many have joined.</summary>
+    internal int Count { get; private set; }
+
+    /// <summary>Under the barrier's gate. Who awaits it gets no synchronization context back.</summary>
+    internal ValueTask<bool> JoinAsync(bool isShort) => new(this, ++Count <= MaxOnLoops && isShort ? ShortRead : LongRead);
 
     /// <summary>The caller may hold locks.</summary>
     internal void Answer(bool passed)
     {
-        _inPool.TrySetResult(passed);
-        Action<object> answer = read => ((TaskCompletionSource<bool>)read).TrySetResult(passed);
-        foreach (var (loop, read) in _onLoops)
+        lock (_waiting)
         {
-            if (loop == EventLoop.Current)
-                EventLoop.Later(answer, read);
-            else
-                ThreadPool.UnsafeQueueUserWorkItem(answer, read, preferLocal: false);
+            if (_isAnswered)
+                return;
+            _hasPassed = passed;
+            _isAnswered = true;
         }
+        foreach (var (loop, goOn, state) in _waiting)
+            Wake(loop, goOn, state);
+    }
+
+    ValueTaskSourceStatus IValueTaskSource<bool>.GetStatus(short token) => _isAnswered ? ValueTaskSourceStatus.Succeeded : ValueTaskSourceStatus.Pending;
+
+    bool IValueTaskSource<bool>.GetResult(short token) => _hasPassed;
+
+    void IValueTaskSource<bool>.OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags)
+    {
+        var loop = token == ShortRead ? EventLoop.Current : null;
+        lock (_waiting)
+        {
+            if (!_isAnswered)
+            {
+                _waiting.Add((loop, continuation, state));
+                return;
+            }
+        }
+        Wake(loop, continuation, state);
+    }
+
+    private static void Wake(EventLoop? loop, Action<object?> goOn, object? state)
+    {
+        if (loop == EventLoop.Current)
+            EventLoop.Later(goOn, state!);
+        else
+            ThreadPool.UnsafeQueueUserWorkItem(goOn, state, preferLocal: false);
     }
 }

@@ -49,13 +49,12 @@ public sealed class LinkClientTests : IDisposable
     private async Task<(LinkSocket Leader, LinkClient Follower)> LinkAsync(GossipSet gossip)
     {
         var options = OneOfThree.OptionsOf("n1", _folder.Path);
-        var opening = LinkClient.OpenAsync(
-            _address, new(LinkPurpose.Follow, "n1", 0, 1), options.Secret, new(), MemberDirectory.Open(options), new(TimeProvider.System), gossip, _end.Token);
+        var opening = LinkSocket.OpenAsync(_address, new(LinkPurpose.Follow, "n1", 0, 1), options.Secret, _end.Token);
         var context = await _listener.GetContextAsync();
         var leader = new LinkSocket((await context.AcceptWebSocketAsync(subProtocol: null)).WebSocket);
         Assert.NotNull(await LinkHandshake.AcceptAsync(leader, options.Secret, _end.Token));
         await leader.SendAsync(Welcome(), _end.Token);
-        return (leader, await opening);
+        return (leader, await LinkClient.OpenAsync(await opening, new(), MemberDirectory.Open(options), new(TimeProvider.System), static () => 1, gossip, _end.Token));
     }
 
     private static ReadOnlyMemory<byte> Welcome()

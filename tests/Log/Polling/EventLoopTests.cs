@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net.Sockets;
 using AdvoCache.Log;
 using AdvoCache.Tests.Log.Raft;
@@ -44,6 +45,31 @@ public sealed class EventLoopTests : IDisposable
             if (++times == 1000)
                 often.SetResult();
             EventLoop.Later(Again, state);
+        }
+    }
+
+    [LinuxFact]
+    public async Task Much_that_was_left_for_later_is_interrupted_for_the_sockets()
+    {
+        const int Left = 20;
+        var (done, doneBeforeClient) = (0, 0);
+        var allDone = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var client = Task.CompletedTask;
+        await ServeAsync(() =>
+        {
+            client = ServeAsync(() => doneBeforeClient = done);
+            for (var i = 0; i < Left; i++)
+                EventLoop.Later(TakeLong, this);
+        });
+        await Task.WhenAll(client, allDone.Task).WaitAsync(Patience);
+        Assert.InRange(doneBeforeClient, 0, Left - 1);
+
+        void TakeLong(object state)
+        {
+            for (var watch = Stopwatch.StartNew(); watch.Elapsed < EventLoop.TurnsEvery;)
+                Thread.Yield();
+            if (++done == Left)
+                allDone.SetResult();
         }
     }
 
@@ -125,12 +151,12 @@ public sealed class EventLoopTests : IDisposable
         bool[] areShort = [false, true, true, false, true];
         var group = new ReadGroup();
         Task<bool>[] reads = [];
-        await ServeAsync(() => reads = [.. areShort.Select(isShort => GoesOnOnLoopAsync(group.Join(isShort)))]);
+        await ServeAsync(() => reads = [.. areShort.Select(isShort => GoesOnOnLoopAsync(group.JoinAsync(isShort)))]);
         await ServeAsync(() => group.Answer(passed: true));
         Assert.Equal(areShort, await Task.WhenAll(reads).WaitAsync(Patience));
     }
 
-    private static async Task<bool> GoesOnOnLoopAsync(Task awaited)
+    private static async Task<bool> GoesOnOnLoopAsync(ValueTask<bool> awaited)
     {
         await awaited.ConfigureAwait(false);
         return EventLoop.IsCurrent;

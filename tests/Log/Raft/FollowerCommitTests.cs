@@ -1,5 +1,4 @@
 using System.Buffers;
-using AdvoCache.Core;
 using AdvoCache.Log;
 using AdvoCache.Tests.Support;
 
@@ -21,7 +20,7 @@ public sealed class FollowerCommitTests
         var (near, far) = ConnectedPair.Open();
         using var follower = far;
         using var session = new RaftSession(leader.Raft, leader.Log, isVoter ? leader.Raft.Others[0] : stranger, near);
-        await AppendSyncedAsync(leader.Log);
+        await leader.AppendSyncedAsync();
 
         _ = session.AskAsync(new(RaftRequest.Append, Term: 0, Index: 0, IndexTerm: 0, Committed: 0));
 
@@ -35,11 +34,11 @@ public sealed class FollowerCommitTests
     public async Task An_entry_of_an_earlier_term_is_committed_only_by_a_message_that_reaches_one_of_this()
     {
         await using var leader = await OneOfThree.OpenAsync();
-        await AppendSyncedAsync(leader.Log);
+        await leader.AppendSyncedAsync();
         await leader.Log.Promises.UpdateTermAsync(2, resetLastVote: true);
         Assert.Equal((1, 0), Send(leader.Log));
 
-        await AppendSyncedAsync(leader.Log);
+        await leader.AppendSyncedAsync();
 
         Assert.Equal((1, 0), Send(leader.Log, maxBytes: RaftConnection.LengthBytes + RaftMessage.HeaderBytes + 1));
         Assert.Equal((2, 2), Send(leader.Log));
@@ -52,43 +51,22 @@ public sealed class FollowerCommitTests
         await using var leader = await OneOfThree.OpenAsync(within: AppContext.BaseDirectory);
         for (var i = 0; i < 100; i++)
         {
-            Append(leader.Log);
+            leader.Append();
             Assert.InRange(Send(leader.Log).Committed, 0, leader.Log.LastSyncedEntryIndex);
         }
     }
 
+    /// <summary>With no others, the leadership is confirmed at once and without a commit: as by a follower that is behind.</summary>
     [Fact]
-    public async Task A_read_waits_for_what_a_follower_may_have_acknowledged()
-    {
-        await using var leader = await OneOfThree.OpenAsync();
-        await AppendSyncedAsync(leader.Log);
-
-        var read = ReadAsync(leader, CancellationToken.None);
-
-        Assert.False(read.IsCompleted);
-        await leader.Log.CommitAsync(1, CancellationToken.None);
-        Assert.Equal(1, await read.WaitAsync(Eventually.DefaultTimeout));
-    }
-
-    [Fact]
-    public async Task A_read_does_not_wait_for_it_beyond_the_leadership()
+    public async Task A_read_has_to_see_what_a_follower_may_have_acknowledged_while_the_leadership_lasts()
     {
         await using var leader = await OneOfThree.OpenAsync();
         using var leadership = new CancellationTokenSource();
-        await AppendSyncedAsync(leader.Log);
-        var read = ReadAsync(leader, leadership.Token);
+        await leader.AppendSyncedAsync();
+        IReadRoute route = leader.Lead(leadership.Token);
 
-        await leadership.CancelAsync();
-
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => read.WaitAsync(Eventually.DefaultTimeout));
-    }
-
-    private static long Append(DurableLog log) => log.Append(log.Promises.Term, Codec.Entries.Of(new Moment(1)));
-
-    private static async Task AppendSyncedAsync(DurableLog log)
-    {
-        var index = Append(log);
-        await Eventually.Until("it is synced", () => log.LastSyncedEntryIndex == index);
+        Assert.Equal(1, await route.ConfirmReadAsync(CancellationToken.None));
+        Assert.Equal(leadership.Token, route.Closed);
     }
 
     private static (long Last, long Committed) Send(DurableLog log, int maxBytes = int.MaxValue)
@@ -96,13 +74,5 @@ public sealed class FollowerCommitTests
         var frame = new ArrayBufferWriter<byte>();
         Assert.True(log.TryWriteMessage(frame, RaftRequest.Append, log.Promises.Term, after: 0, maxBytes, completesMajority: true, out var last, out _));
         return (last, RaftMessage.Read(frame.WrittenSpan[RaftConnection.LengthBytes..]).Committed);
-    }
-
-    /// <summary>With no others, the leadership is confirmed at once and without a commit: as by a follower that is behind.</summary>
-    private static Task<long> ReadAsync(OneOfThree leader, CancellationToken leadership)
-    {
-        var clock = new ClusterClock(TimeProvider.System);
-        var proposer = new Proposer(leader.Log, leader.Raft.Replication, term: 0, leader.Submissions, new(), clock, static () => new(1), Quiet.Logger);
-        return new LeaderTerm(leader.Log, leader.Raft.Replication, term: 0, firstEntry: 0, proposer, clock, new(), leadership).ConfirmReadAsync(CancellationToken.None);
     }
 }

@@ -83,6 +83,24 @@ public abstract class RaftSessionTests(int loops) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_member_hears_at_once_of_a_commit_that_its_reads_wait_for()
+    {
+        await FollowFromFarAwayAsync(term: 0);
+        for (var i = 0; i < 2; i++)
+        {
+            Propose();
+            Assert.True(_session.TryPush(0));
+            _ = Take();
+        }
+        await Log.CommitAsync(1, CancellationToken.None);
+
+        _session.TellReaders(term: 0, index: 1);
+
+        var news = await Task.Run(() => _member.TryRead(out var frame) ? RaftMessage.Read(frame.Span) : default).WaitAsync(TimeSpan.FromSeconds(30));
+        Assert.Equal((RaftRequest.Tell, 1L), (news.Kind, news.Committed));
+    }
+
+    [Fact]
     public async Task A_member_is_near_once_it_follows()
     {
         Assert.False(_session.IsNear);

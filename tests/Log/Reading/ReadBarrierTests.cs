@@ -7,7 +7,8 @@ public sealed class ReadBarrierTests : IAsyncLifetime
 {
     private readonly ScratchFolder _folder = new();
     private readonly CancellationTokenSource _over = new();
-    private readonly HeldRoute _route = new();
+    private HeldRoute _route = new();
+    private ReplicatedStore _store = null!;
     private ReadBarrier _barrier = null!;
     private Task _running = null!;
     private bool _isNear;
@@ -15,8 +16,8 @@ public sealed class ReadBarrierTests : IAsyncLifetime
     public Task InitializeAsync()
     {
         var submissions = new SubmissionQueue(TimeProvider.System, TimeSpan.FromSeconds(5));
-        var store = new ReplicatedStore(submissions, new(_folder.Path, long.MaxValue, Quiet.Logger), new(TimeProvider.System), Quiet.Logger);
-        _barrier = new(store, () => _route, () => _isNear, TimeProvider.System, TimeSpan.FromSeconds(30), Quiet.Logger);
+        _store = new(submissions, new(_folder.Path, long.MaxValue, Quiet.Logger), new(TimeProvider.System), Quiet.Logger);
+        _barrier = new(_store, () => _route, () => _isNear, TimeProvider.System, TimeSpan.FromSeconds(30), Quiet.Logger);
         _running = _barrier.RunAsync(_over.Token);
         return Task.CompletedTask;
     }
@@ -34,7 +35,7 @@ public sealed class ReadBarrierTests : IAsyncLifetime
     {
         _isNear = true;
         var first = await ReadAsync(confirmations: 1);
-        Task<bool>[] later = [_barrier.PassAsync(), _barrier.PassAsync()];
+        Task<bool>[] later = [_barrier.PassAsync().AsTask(), _barrier.PassAsync().AsTask()];
         _route.Confirm(0);
         Assert.True(await first);
         await Eventually.Until("the next has begun", () => _route.Asked == 2);
@@ -66,10 +67,37 @@ public sealed class ReadBarrierTests : IAsyncLifetime
         Assert.False(await _barrier.PassAsync());
     }
 
+    [Fact]
+    public async Task A_read_passes_when_the_entry_that_it_has_to_see_is_applied()
+    {
+        var (first, second) = (await ReadAsync(confirmations: 1), await ReadAsync(confirmations: 2));
+        _route.Confirm(0, entry: 1);
+        _route.Confirm(1);
+        Assert.True(await second);
+        Assert.False(first.IsCompleted);
+        Assert.True(_store.TryApply(index: 1, term: 1, payload: default, here: false));
+        Assert.True(await first);
+    }
+
+    /// <summary>The next leader may drop that entry, and have no other for its place.</summary>
+    [Fact]
+    public async Task It_asks_again_when_the_leader_goes_before_that()
+    {
+        using var leadership = new CancellationTokenSource();
+        _route = new() { Closed = leadership.Token };
+        var read = await ReadAsync(confirmations: 1);
+        _route.Confirm(0, entry: 1);
+        _route = new();
+        await leadership.CancelAsync();
+        await Eventually.Until("the next leader is asked", () => _route.Asked == 1);
+        _route.Confirm(0);
+        Assert.True(await read);
+    }
+
     /// <summary>Begins a read, and waits until so many confirmations have been asked for.</summary>
     private async Task<Task<bool>> ReadAsync(int confirmations)
     {
-        var read = _barrier.PassAsync();
+        var read = _barrier.PassAsync().AsTask();
         await Eventually.Until("it is asked about", () => _route.Asked == confirmations);
         return read;
     }
@@ -78,6 +106,8 @@ public sealed class ReadBarrierTests : IAsyncLifetime
     private sealed class HeldRoute : IReadRoute
     {
         private readonly List<TaskCompletionSource<long>> _asked = [];
+
+        public CancellationToken Closed { get; init; }
 
         internal int Asked
         {
@@ -88,18 +118,18 @@ public sealed class ReadBarrierTests : IAsyncLifetime
             }
         }
 
-        internal void Confirm(int number)
+        internal void Confirm(int number, long entry = 0)
         {
             lock (_asked)
-                _asked[number].SetResult(0);
+                _asked[number].SetResult(entry);
         }
 
-        public Task<long> ConfirmReadAsync(CancellationToken token)
+        public ValueTask<long> ConfirmReadAsync(CancellationToken token)
         {
             var confirmed = new TaskCompletionSource<long>(TaskCreationOptions.RunContinuationsAsynchronously);
             lock (_asked)
                 _asked.Add(confirmed);
-            return confirmed.Task.WaitAsync(token);
+            return new(confirmed.Task.WaitAsync(token));
         }
     }
 }

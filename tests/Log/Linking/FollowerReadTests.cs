@@ -1,0 +1,94 @@
+using AdvoCache.Log;
+using AdvoCache.Tests.Support;
+
+namespace AdvoCache.Tests.Log.Linking;
+
+/// <summary>
+/// Both ends of the link from n2 to a leader that reaches nobody by Raft: a read is confirmed by the question alone, or not at all (docs/adr/0057).
+/// </summary>
+public sealed class FollowerReadTests : IAsyncLifetime
+{
+    private const long Term = 4;
+
+    private readonly CancellationTokenSource _end = new(Eventually.DefaultTimeout);
+    private OneOfThree _leader = null!;
+    private LinkSocket _served = null!;
+    private LinkClient _follower = null!;
+    private Task _running = null!;
+    private long _followersTerm = Term;
+
+    public async Task InitializeAsync()
+    {
+        _leader = await OneOfThree.OpenAsync();
+        await _leader.Log.Promises.UpdateTermAsync(Term, resetLastVote: true);
+        await SetVotersAsync(_leader.Members.Table);
+        (_served, var link) = await LinkPair.OpenAsync();
+        var serving = new FollowerSession(_served, _leader.Lead(), new(LinkPurpose.Follow, "n2", 0, 1), _leader.Peers, new()).RunAsync(Quiet.Logger, _end.Token);
+        _follower = await LinkClient.OpenAsync(link, new(), _leader.Members, new(TimeProvider.System), () => _followersTerm, new(), _end.Token);
+        _running = Task.WhenAll(serving, _follower.ReceiveAsync(_end.Token));
+    }
+
+    public async Task DisposeAsync()
+    {
+        await _end.CancelAsync();
+        await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _follower.DisposeAsync();
+        _served.Dispose();
+        await _leader.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task A_voter_in_the_leaders_term_is_told_all_that_the_other_may_have_committed()
+    {
+        await _leader.AppendSyncedAsync();
+
+        Assert.Equal(1, await ReadAsync());
+        Assert.Equal(0, _leader.Log.LastCommittedEntryIndex);
+    }
+
+    [Fact]
+    public async Task The_same_holds_of_two_voters()
+    {
+        await SetVotersAsync(_leader.Members.Table.Without("n3"));
+
+        Assert.Equal(0, await ReadAsync());
+    }
+
+    [Fact]
+    public async Task A_follower_that_may_have_voted_for_another_since_its_last_read_proves_nothing()
+    {
+        await ReadAsync();
+        _followersTerm++;
+
+        await Assert.ThrowsAsync<RouteClosedException>(ReadAsync);
+    }
+
+    [Fact]
+    public async Task Nor_does_a_leader_that_may_have_and_is_not_told_of_its_end_yet()
+    {
+        await _leader.Log.Promises.UpdateTermAsync(Term + 1, resetLastVote: true);
+
+        await Assert.ThrowsAsync<RouteClosedException>(ReadAsync);
+    }
+
+    [Theory]
+    [InlineData("n3")]
+    [InlineData("n3", "n4")]
+    [InlineData("n2", "n3", "n4")]
+    public async Task Nor_do_both_if_they_are_no_majority(params string[] others)
+    {
+        var table = _leader.Members.Table.Without("n2").Without("n3");
+        await SetVotersAsync(others.Aggregate(table, static (table, name) => table.With(table.Members[0] with { Name = name })));
+
+        await Assert.ThrowsAsync<RouteClosedException>(ReadAsync);
+    }
+
+    private Task<long> ReadAsync() => _follower.ConfirmReadAsync(_end.Token).AsTask();
+
+    private Task SetVotersAsync(MemberTable table)
+    {
+        var before = _leader.Raft.Others;
+        _leader.Raft.SetVoters(table);
+        return Eventually.Until("Raft has the voters", () => _leader.Raft.Others != before);
+    }
+}
