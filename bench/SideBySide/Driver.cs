@@ -43,6 +43,23 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
 
     internal async Task<int> RunAsync()
     {
+        try
+        {
+            await MeasureAsync();
+            return 0;
+        }
+        finally
+        {
+            // Also when a system has failed: what was measured until then may have taken half an hour.
+            Console.WriteLine(_results.FiguresTable());
+            Console.WriteLine(TargetsTable.Of(_results));
+            if (parsed.GetValue(options.Output) is { } output)
+                await File.WriteAllTextAsync(output, _results.ToMarkdown($"{Rounds} rounds of {parsed.GetValue(options.Seconds)} s each, in turn"));
+        }
+    }
+
+    private async Task MeasureAsync()
+    {
         var works = parsed.GetRequiredValue(options.Works);
         var targets = works.All(static work => OwnSystems.Contains(work)) ? [] : await StartAsync(works);
         try
@@ -80,12 +97,6 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
             await MeasureGrowthAsync();
         if (works.Contains("follow"))
             await MeasureFollowingAsync();
-        Console.WriteLine(_results.FiguresTable());
-        var tables = _results.ToMarkdown($"{Rounds} rounds of {parsed.GetValue(options.Seconds)} s each, in turn");
-        Console.WriteLine(TargetsTable.Of(_results));
-        if (parsed.GetValue(options.Output) is { } output)
-            await File.WriteAllTextAsync(output, tables);
-        return 0;
     }
 
     private async Task MeasureMemoryAsync()
