@@ -1,4 +1,3 @@
-using AdvoCache.Core;
 using AdvoCache.Log;
 using AdvoCache.Tests.Log.Polling;
 using AdvoCache.Tests.Support;
@@ -96,7 +95,7 @@ public abstract class RaftSessionTests(int loops) : IAsyncLifetime
 
         _session.TellReaders(term: 0, index: 1);
 
-        var news = await Task.Run(() => _member.TryRead(out var frame) ? RaftMessage.Read(frame.Span) : default).WaitAsync(TimeSpan.FromSeconds(30));
+        var news = await NextMessageAsync();
         Assert.Equal((RaftRequest.Tell, 1L), (news.Kind, news.Committed));
     }
 
@@ -198,7 +197,7 @@ public abstract class RaftSessionTests(int loops) : IAsyncLifetime
         await Log.CommitAsync(1, CancellationToken.None);
         _session.MaySleep();
 
-        var news = await Task.Run(() => _member.TryRead(out var frame) ? RaftMessage.Read(frame.Span) : default).WaitAsync(TimeSpan.FromSeconds(30));
+        var news = await NextMessageAsync();
         Assert.Equal((RaftRequest.Tell, 1L), (news.Kind, news.Committed));
     }
 
@@ -237,7 +236,10 @@ public abstract class RaftSessionTests(int loops) : IAsyncLifetime
         await asked;
     }
 
-    private void Propose() => Log.Append(Log.Promises.Term, Codec.Entries.Of(new Moment(1)));
+    private void Propose() => _node.Append();
+
+    private Task<RaftMessage> NextMessageAsync()
+        => Task.Run(() => _member.TryRead(out var frame) ? RaftMessage.Read(frame.Span) : default).WaitAsync(TimeSpan.FromSeconds(30));
 
     /// <summary>Takes a message as the member; gives the last entry that it then has.</summary>
     private long Take()
