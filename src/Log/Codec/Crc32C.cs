@@ -19,12 +19,13 @@ internal static class Crc32C
     private static readonly ulong OverOnePart = PowerOfX((8 * PartBytes) - 33);
     private static readonly ulong OverTwoParts = PowerOfX((16 * PartBytes) - 33);
 
-    private static bool HasMultiply => BitConverter.IsLittleEndian && (X86.Pclmulqdq.IsSupported || Arm.Aes.IsSupported);
+    private static bool HasInstructions
+        => (X86.Sse42.X64.IsSupported && X86.Pclmulqdq.IsSupported) || (Arm.Crc32.Arm64.IsSupported && Arm.Aes.IsSupported && BitConverter.IsLittleEndian);
 
     internal static uint Of(ReadOnlySpan<byte> bytes)
     {
         var crc = uint.MaxValue;
-        for (; HasMultiply && bytes.Length >= 3 * PartBytes; bytes = bytes[(3 * PartBytes)..])
+        for (; HasInstructions && bytes.Length >= 3 * PartBytes; bytes = bytes[(3 * PartBytes)..])
             crc = OfThreeParts(crc, MemoryMarshal.Cast<byte, ulong>(bytes[..(3 * PartBytes)]));
         for (; bytes.Length >= sizeof(ulong); bytes = bytes[sizeof(ulong)..])
             crc = BitOperations.Crc32C(crc, BinaryPrimitives.ReadUInt64LittleEndian(bytes));
@@ -42,17 +43,21 @@ internal static class Crc32C
         var (crc2, crc3) = (0u, 0u);
         for (var i = 0; i < Steps; i++)
         {
-            crc = BitOperations.Crc32C(crc, first[i]);
-            crc2 = BitOperations.Crc32C(crc2, second[i]);
-            crc3 = BitOperations.Crc32C(crc3, third[i]);
+            crc = Add(crc, first[i]);
+            crc2 = Add(crc2, second[i]);
+            crc3 = Add(crc3, third[i]);
         }
         // The instruction itself multiplies by the 33rd power of x, and takes the rest.
-        return BitOperations.Crc32C(0, Multiply(crc, OverTwoParts) ^ Multiply(crc2, OverOnePart)) ^ crc3;
+        return Add(0, Multiply(crc, OverTwoParts) ^ Multiply(crc2, OverOnePart)) ^ crc3;
     }
+
+    /// <summary>In the native program <see cref="BitOperations"/> would ask for every word whether there is the instruction, and keep the sums in memory for that.</summary>
+    private static uint Add(uint crc, ulong word)
+        => X86.X86Base.IsSupported ? (uint)X86.Sse42.X64.Crc32(crc, word) : Arm.Crc32.Arm64.ComputeCrc32C(crc, word);
 
     /// <summary>Without carries.</summary>
     private static ulong Multiply(ulong left, ulong right)
-        => X86.Pclmulqdq.IsSupported
+        => X86.X86Base.IsSupported
             ? X86.Pclmulqdq.CarrylessMultiply(Vector128.CreateScalar(left), Vector128.CreateScalar(right), control: 0).ToScalar()
             : Arm.Aes.PolynomialMultiplyWideningLower(Vector64.Create(left), Vector64.Create(right)).ToScalar();
 
