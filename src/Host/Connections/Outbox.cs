@@ -33,8 +33,10 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
 
     private readonly Lock _gate = new();
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private Batch _filling = new();
-    private Batch _spare = new();
+
+    /// <summary>None while the last is being written and nothing has come since. So most clients only ever have one, which stays in the processor's cache.</summary>
+    private Batch? _filling;
+    private Batch? _spare;
     private bool _writing;
     private bool _closing;
     private bool _dead;
@@ -64,6 +66,17 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
     /// <summary>Whether the other end reads fast enough for more to be taken on for it.</summary>
     internal bool HasRoom
         => Volatile.Read(ref _waitingBytes) is var waiting && (waiting <= OutboxLimits.StepBytes || (waiting <= HighMarkBytes && !limits.AllExceeded));
+
+    /// <summary>Under the gate.</summary>
+    private Batch Filling
+    {
+        get
+        {
+            if (_filling is null)
+                (_filling, _spare) = (_spare ?? new(), null);
+            return _filling;
+        }
+    }
 
     /// <summary>Whether a write is under way of which the other end took something since this was asked last.</summary>
     internal bool IsBeingTaken()
@@ -107,7 +120,7 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
             if (!TryAccept(payload.Length))
                 return;
             WriteHeader(Opcode.Text, payload.Length);
-            _filling.Small.Write(payload);
+            Filling.Small.Write(payload);
         }
     }
 
@@ -117,7 +130,7 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
         lock (_gate)
         {
             if (TryAccept(frames.Length))
-                _filling.Small.Write(frames);
+                Filling.Small.Write(frames);
         }
     }
 
@@ -129,7 +142,7 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
             if (!TryAccept(payload.Length))
                 return;
             WriteHeader(Opcode.Text, payload.Length);
-            _filling.Large.Add((_filling.Small.WrittenCount, payload));
+            Filling.Large.Add((Filling.Small.WrittenCount, payload));
         }
     }
 
@@ -155,9 +168,9 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
             if (_closing || _dead)
                 return;
             WriteHeader(Opcode.Close, sizeof(ushort) + reason.Length);
-            BinaryPrimitives.WriteUInt16BigEndian(_filling.Small.GetSpan(sizeof(ushort)), code);
-            _filling.Small.Advance(sizeof(ushort));
-            _filling.Small.Write(reason);
+            BinaryPrimitives.WriteUInt16BigEndian(Filling.Small.GetSpan(sizeof(ushort)), code);
+            Filling.Small.Advance(sizeof(ushort));
+            Filling.Small.Write(reason);
             _closing = true;
         }
         Flush();
@@ -201,7 +214,7 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
     {
         lock (_gate)
         {
-            if (_filling.Large.Count == 0 && _filling.Small.WrittenCount <= MaxBytesHere)
+            if (_filling is null or { Large.Count: 0, Small.WrittenCount: <= MaxBytesHere })
                 return TryBeginWriteUnderLock();
             FlushUnderLock();
             return false;
@@ -217,7 +230,7 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
             CountUnderLock();
             _waitingBytes += payload.Length + MaxHeaderBytes;
             WriteHeader(opcode, payload.Length);
-            _filling.Small.Write(payload);
+            Filling.Small.Write(payload);
         }
     }
 
@@ -231,7 +244,7 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
                 return;
             _waitingBytes += bytes;
             _deferredBytes += bytes;
-            _filling.Large.Add((_filling.Small.WrittenCount, message));
+            Filling.Large.Add((Filling.Small.WrittenCount, message));
         }
     }
 
@@ -244,7 +257,7 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
     /// <summary>False: there is nothing to write, or somebody does.</summary>
     private bool TryBeginWriteUnderLock()
     {
-        if (_writing || _dead || (_filling.IsEmpty && !_closing))
+        if (_writing || _dead || (_filling is null or { IsEmpty: true } && !_closing))
             return false;
         return _writing = true;
     }
@@ -267,12 +280,8 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
     {
         try
         {
-            while (TakeBatch() is { } batch)
-            {
+            for (var batch = TakeBatch(written: null); batch is not null; batch = TakeBatch(written: batch))
                 await (batch.Large.Count == 0 ? WritePiecesAsync(batch.Small.WrittenMemory) : WriteMixedAsync(batch));
-                lock (_gate)
-                    TakeBackUnderLock(batch);
-            }
         }
         catch (Exception gone) when (gone is IOException or OperationCanceledException or ObjectDisposedException or InvalidOperationException)
         {
@@ -293,21 +302,25 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
             _countedBytes -= batch.CountedBytes;
         }
         batch.Clear();
-        _spare = batch;
+        if (_filling is null)
+            _filling = batch;
+        else
+            _spare = batch;
         if (_waitingBytes > LowMarkBytes)
             return;
         _roomWaiter?.TrySetResult();
         _roomWaiter = null;
     }
 
-    private Batch? TakeBatch()
+    private Batch? TakeBatch(Batch? written)
     {
         lock (_gate)
         {
-            if (!_filling.IsEmpty && !_dead)
+            if (written is not null)
+                TakeBackUnderLock(written);
+            if (_filling is { IsEmpty: false } batch && !_dead)
             {
-                var batch = _filling;
-                _filling = _spare;
+                _filling = null;
                 // Only one batch is on its way at a time, so all that waits now is in it.
                 (batch.WaitingBytes, batch.DeferredBytes) = (_waitingBytes, _deferredBytes);
                 return batch;
@@ -406,7 +419,7 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
         }
         Overflowed = true;
         DieUnderLock();
-        _filling = new();
+        _filling = null;
         _ended.TrySetResult();
         ThreadPool.UnsafeQueueUserWorkItem(static cut => cut(), abort, preferLocal: false);
         return false;
@@ -414,16 +427,16 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
 
     private void CountUnderLock()
     {
-        var grown = _filling.Small.WrittenCount - _filling.CountedBytes;
+        var grown = Filling.Small.WrittenCount - Filling.CountedBytes;
         if (grown < OutboxLimits.StepBytes)
             return;
-        _filling.CountedBytes += grown;
+        Filling.CountedBytes += grown;
         _countedBytes += grown;
         limits.Count(grown);
     }
 
     private void WriteHeader(Opcode opcode, int length)
-        => _filling.Small.Advance(FrameHeader.Format(_filling.Small.GetSpan(MaxHeaderBytes), opcode, length));
+        => Filling.Small.Advance(FrameHeader.Format(Filling.Small.GetSpan(MaxHeaderBytes), opcode, length));
 
     /// <summary>Small bytes in one run, and what stands between them.</summary>
     private sealed class Batch

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Net.WebSockets;
+using System.Runtime.InteropServices;
 using System.Text;
 using AdvoCache.Host.Connections;
 using AdvoCache.Tests.Host.Fanout;
@@ -91,6 +92,37 @@ public sealed class OutboxTests
         Assert.False(outbox.HasRoom);
     }
 
+    [Fact]
+    public async Task A_client_that_takes_each_write_at_once_needs_one_buffer()
+    {
+        using var stream = new BusyStream();
+        var outbox = new Outbox(stream, new OutboxWriters(), new(long.MaxValue), static () => { });
+        foreach (var message in "abc"u8.ToArray())
+        {
+            outbox.Text([message]);
+            outbox.FlushHere();
+        }
+        outbox.Finish();
+        await outbox.Ended;
+        Assert.Equal(["a", "b", "c"], stream.Writes);
+        Assert.Single(stream.Buffers);
+    }
+
+    [Fact]
+    public void What_comes_during_a_write_leaves_with_the_next_and_two_buffers_are_enough()
+    {
+        using var stream = new BusyStream();
+        var outbox = new Outbox(stream, new OutboxWriters(), new(long.MaxValue), static () => { });
+        foreach (var (first, meanwhile) in ((char, string)[])[('a', "bc"), ('d', ""), ('e', "f"), ('g', "hi")])
+        {
+            stream.Meanwhile = new(Encoding.UTF8.GetBytes(meanwhile).Select(message => (Action)(() => outbox.Text([message]))));
+            outbox.Text([(byte)first]);
+            outbox.FlushHere();
+        }
+        Assert.Equal(["a", "b", "c", "d", "e", "f", "g", "h", "i"], stream.Writes);
+        Assert.Equal(2, stream.Buffers.Count);
+    }
+
     private static async Task<string> Receive(WebSocket client)
     {
         var buffer = new ArrayBufferWriter<byte>();
@@ -110,6 +142,25 @@ public sealed class OutboxTests
             await all.WriteAsync(write);
         all.Position = 0;
         return all;
+    }
+
+    /// <summary>Lets one thing happen in the middle of each write, before it takes the bytes.</summary>
+    private sealed class BusyStream : MemoryStream
+    {
+        internal Queue<Action> Meanwhile { get; set; } = [];
+
+        internal List<string> Writes { get; } = [];
+
+        internal HashSet<byte[]?> Buffers { get; } = [];
+
+        public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+        {
+            if (Meanwhile.TryDequeue(out var happen))
+                happen();
+            Writes.Add(FeedClient.PayloadsOf(buffer.ToArray()));
+            Buffers.Add(MemoryMarshal.TryGetArray(buffer, out var segment) ? segment.Array : null);
+            return ValueTask.CompletedTask;
+        }
     }
 
     private sealed class Parted(int parts, int length) : IDeferredMessage
