@@ -220,10 +220,14 @@ internal sealed class SegmentedLog
     /// <summary>The number of the last segment that begins no later than with that entry, or 0.</summary>
     private int SegmentOf(long index)
     {
-        var number = 0;
-        while (number + 1 < _segments.Count && _segments[number + 1].First <= index)
-            number++;
-        return number;
+        var found = CollectionsMarshal.AsSpan(_segments).BinarySearch(new Beginning(index));
+        return found >= 0 ? found : Math.Max(0, ~found - 1);
+    }
+
+    /// <summary>Equal to the segment that begins with that entry.</summary>
+    private readonly struct Beginning(long index) : IComparable<Segment>
+    {
+        public int CompareTo(Segment? other) => index.CompareTo(other?.First ?? 0);
     }
 
     /// <summary>
