@@ -28,7 +28,7 @@ internal abstract class Target(string name, string scratch) : IAsyncDisposable
 
     internal abstract Task StartAsync();
 
-    /// <summary>A client for requests of its own keys. The run's number is another one for each measurement.</summary>
+    /// <summary>A client for requests of its own keys. The run's number is another one for each work.</summary>
     internal abstract Connection Client(int run, int number, ILoad load);
 
     /// <summary>A client that hears what the writer of this run writes; number 0 is the writer.</summary>

@@ -13,10 +13,11 @@ internal static class GarbageWork
     {
         foreach (var depth in (int[])[1, 32])
         {
+            var work = new RequestWork("set", 64, depth, 100);
             for (var round = 0; round < rounds; round++)
             {
                 var before = await AllocatedAsync(target);
-                var sample = new RequestWork("set", 64, depth, 100).Measure(target, meter);
+                var sample = work.Measure(target, meter);
                 var sets = sample.PerSecond * meter.Total.TotalSeconds;
                 results.Add(depth == 1 ? "garbage, set" : $"garbage, set, depth {depth}", target.Name, (await AllocatedAsync(target) - before) / sets, "bytes");
             }

@@ -12,7 +12,7 @@ internal sealed class Meter(TimeSpan warmUp, TimeSpan counted)
     /// <summary>How long a load runs altogether.</summary>
     internal TimeSpan Total => warmUp + counted;
 
-    /// <summary>Another number for each measurement, so that each has keys and sheets of its own.</summary>
+    /// <summary>Another number for each work, so that each has sheets of its own.</summary>
     internal static int NextRun => Interlocked.Increment(ref _runs);
 
     /// <summary>The same, but counting for no less than this.</summary>

@@ -8,6 +8,9 @@ internal sealed record RequestWork(string Kind, int Connections, int Depth, int 
 {
     internal const int UsualKeys = 10_000;
 
+    /// <summary>The same in all rounds: the peers write over the keys of the round before, and so does AdvoCache while its sheets linger.</summary>
+    private readonly int _run = Meter.NextRun;
+
     /// <summary>Over all connections.</summary>
     internal int Keys { get; init; } = UsualKeys;
 
@@ -33,9 +36,8 @@ internal sealed record RequestWork(string Kind, int Connections, int Depth, int 
     {
         var relay = new RelayLoad();
         using var run = new LoadRun();
-        var number = Meter.NextRun;
         for (var i = 0; i < Connections; i++)
-            run.Open(client => target.Client(number, client, relay));
+            run.Open(client => target.Client(_run, client, relay));
         var payload = new Payload(ValueBytes);
         if (Fills)
             Meter.Fill(run, Mix, payload, relay);
