@@ -12,6 +12,10 @@ internal sealed class Results
     /// <summary>Figures that are no samples: a name, a target, a number with its unit.</summary>
     private readonly List<(string Work, string Target, double Figure, string Unit)> _figures = [];
 
+    private readonly List<(string Work, string Text)> _remarks = [];
+
+    internal bool IsEmpty => _samples.Count == 0 && _figures.Count == 0;
+
     internal IEnumerable<Sample> Medians => _samples
         .GroupBy(static sample => (sample.Work, sample.Target))
         .Select(static group => Sample.Median([.. group]));
@@ -19,6 +23,11 @@ internal sealed class Results
     internal void Add(Sample sample) => _samples.Add(sample);
 
     internal void Add(string work, string target, double figure, string unit) => _figures.Add((work, target, figure, unit));
+
+    /// <summary>A line under the work's table.</summary>
+    internal void Remark(string work, string text) => _remarks.Add((work, text));
+
+    internal IEnumerable<Sample> Rounds(string work, string target) => _samples.Where(sample => sample.Work == work && sample.Target == target);
 
     internal Sample? Find(string work, string target) => Medians.FirstOrDefault(sample => sample.Work == work && sample.Target == target);
 
@@ -41,6 +50,8 @@ internal sealed class Results
                 CultureInfo.InvariantCulture,
                 $"| {row.Target} | {row.PerSecond:N0} | {ratio} | {row.P50:F3} | {row.P99:F3} | {row.ServerMicroseconds:F1} | {row.GeneratorShare:P0} | {row.Failures} |\n");
         }
+        foreach (var remark in _remarks.Where(remark => remark.Work == work))
+            text.Append('\n').Append(remark.Text).Append('\n');
         return text.ToString();
     }
 

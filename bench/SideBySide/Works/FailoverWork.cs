@@ -16,7 +16,7 @@ internal static class FailoverWork
 
     internal static bool Suits(Target target) => target.Does(Feature.Failover);
 
-    internal static async Task<Sample> MeasureAsync(Target target)
+    internal static Sample Measure(Target target)
     {
         var relay = new RelayLoad();
         using var run = new LoadRun();
@@ -28,7 +28,6 @@ internal static class FailoverWork
         watch.KilledAt = Stopwatch.GetTimestamp();
         target.KillLeader();
         run.Run(relay, Limit, () => watch.Recovered is not null);
-        await target.MendAsync();
         var milliseconds = (watch.Recovered ?? Limit).TotalMilliseconds;
         return new(Name, target.Name, 1000 / milliseconds, milliseconds, milliseconds, 0, 0, 0);
     }
