@@ -28,6 +28,7 @@ public partial class ApplyBenchmarks
     private readonly Entry[] _entries;
     private readonly byte[][] _touches;
     private readonly byte[][] _manyTouches;
+    private readonly Random _jitter = new(1);
     private int _next;
     private int _newest = FilledStore.KeyCount;
 
@@ -45,6 +46,10 @@ public partial class ApplyBenchmarks
     /// <summary>In no order, as clients do. With keys that take turns, the one that is set is always the one that would end first.</summary>
     [Benchmark]
     public Reply SetOverwritesAny() => _filled.Apply(new Set(_filled.AnyKey(), FilledStore.Value, FilledStore.TtlMs));
+
+    /// <summary>Their ends are in no order, so most of them are in the heap.</summary>
+    [Benchmark]
+    public Reply SetOverwritesAnyWithJitter() => _filled.Apply(new Set(_filled.AnyKey(), FilledStore.Value, FilledStore.TtlMs + _jitter.Next(60_000)));
 
     /// <summary>The key that is set is always the one that was evicted longest ago.</summary>
     [Benchmark]

@@ -20,6 +20,7 @@ internal struct EntrySlot
     internal int NextInBucket;
     internal int Hash;
 
-    /// <summary>In the heap of ends.</summary>
-    internal int Place;
+    /// <summary>Its neighbours in the queue of ends; or <see cref="EndOrder.NotQueued"/> and its place in their heap.</summary>
+    internal int Earlier;
+    internal int Later;
 }

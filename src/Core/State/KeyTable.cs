@@ -19,9 +19,7 @@ internal sealed class KeyTable(SlotBlocks<EntrySlot> slots, ContentPages content
     /// <summary>The slot of the key, or <see cref="EntrySlot.None"/>.</summary>
     internal int Find(ReadOnlySpan<byte> key, int hash)
     {
-        if (Count == 0)
-            return EntrySlot.None;
-        for (var slot = FirstIn(hash); slot != EntrySlot.None; slot = slots[slot].NextInBucket)
+        for (var slot = FirstInBucket(hash); slot != EntrySlot.None; slot = slots[slot].NextInBucket)
         {
             ref readonly var found = ref slots[slot];
             if (found.Hash == hash && contents[found.Content].Key.SequenceEqual(key))
@@ -29,6 +27,9 @@ internal sealed class KeyTable(SlotBlocks<EntrySlot> slots, ContentPages content
         }
         return EntrySlot.None;
     }
+
+    /// <summary>The slot at which the search for a key with that hash begins, or <see cref="EntrySlot.None"/>.</summary>
+    internal int FirstInBucket(int hash) => Count == 0 ? EntrySlot.None : FirstIn(hash);
 
     /// <summary>Adds a slot that is filled in, with a key that is not there.</summary>
     internal void Add(int slot)

@@ -1,8 +1,8 @@
 namespace AdvoCache.Core;
 
 /// <summary>
-/// The entries of one sheet: found by key in O(1), kept in the order of their last use in O(1), and in the order of their ends in O(log n).
-/// Invariant: table, list, heap of ends and slots hold the same entries, and no two of them have one place in the pages.
+/// The entries of one sheet: found by key in O(1), kept in the order of their last use in O(1), and in the order of their ends in O(log n) at most.
+/// Invariant: table, list, ends (but for what never ends) and slots hold the same entries, and no two of them have one place in the pages.
 /// </summary>
 public sealed class LruMap : IEntrySlots
 {
@@ -15,7 +15,7 @@ public sealed class LruMap : IEntrySlots
     private readonly ContentPages _contents = new();
     private readonly KeyTable _byKey;
     private readonly LruList _byUse;
-    private readonly IndexedHeap<int, ByEnd> _ends;
+    private readonly EndOrder _ends;
     private readonly List<int> _freeSlots = [];
     private Loan? _lent;
 
@@ -27,7 +27,7 @@ public sealed class LruMap : IEntrySlots
         Sheet = sheet;
         _byKey = new(_slots, _contents);
         _byUse = new(_slots);
-        _ends = new(new(_slots));
+        _ends = new(_slots);
     }
 
     public Sheet Sheet { get; }
@@ -62,7 +62,7 @@ public sealed class LruMap : IEntrySlots
     internal bool IsWhole => Count + _freeSlots.Count == _slots.Count;
 
     /// <summary>The end and the version of the entry that ends first; (never, none) when none ever does.</summary>
-    internal (Moment At, LogIndex Version) FirstEnd => _ends.Count == 0 ? (Moment.Never, LogIndex.None) : (_slots[_ends.First].ExpiresAt, _slots[_ends.First].Version);
+    internal (Moment At, LogIndex Version) FirstEnd => _ends.First is not None and var first ? (_slots[first].ExpiresAt, _slots[first].Version) : (Moment.Never, LogIndex.None);
 
     /// <summary>Of a sheet of which an entry ends some time.</summary>
     internal Entry FirstToEnd => EntryAt(_ends.First);
@@ -99,6 +99,9 @@ public sealed class LruMap : IEntrySlots
     /// <summary>Lends them as they are, with their order, versions and ends.</summary>
     internal LentEntries Lend(LogIndex now, IBlockStore blocks) => new(Lend(now), _slots, _contents, HottestSlot, blocks);
 
+    /// <summary>The slot at which the search for a key with that hash begins, or none.</summary>
+    internal int FirstInBucket(int hash) => _byKey.FirstInBucket(hash);
+
     internal KeyAndValue ContentIn(int slot) => _contents[_slots[slot].Content];
 
     KeyAndValue IEntrySlots.ContentIn(int slot) => ContentIn(slot);
@@ -126,11 +129,10 @@ public sealed class LruMap : IEntrySlots
     /// <summary>Sets when an entry ends.</summary>
     internal void EndAt(in Entry entry, Moment at)
     {
+        _ends.Remove(entry.Slot);
         _slots[entry.Slot].ExpiresAt = at;
-        if (at == Moment.Never)
-            _ends.Remove(entry.Slot);
-        else
-            _ends.Update(entry.Slot);
+        if (at != Moment.Never)
+            _ends.Add(entry.Slot);
     }
 
     internal void Heat(in Entry entry) => _byUse.Heat(entry.Slot);
@@ -168,13 +170,13 @@ public sealed class LruMap : IEntrySlots
         AddSlotsTo(slot);
         if (!IsUnknown(slot))
             return false;
-        _slots[slot].Place = HeapPlace.Outside;
+        _slots[slot].Earlier = EndOrder.NotQueued;
         _freeSlots.Add(slot);
         return true;
     }
 
-    /// <summary>While restoring: whether the slot was neither filled nor listed as free; a place that is none marks what was.</summary>
-    private bool IsUnknown(int slot) => _slots[slot].Place != HeapPlace.Outside && _slots[slot].Content.IsNone;
+    /// <summary>While restoring: whether the slot was neither filled nor listed as free; a free one is marked as not queued.</summary>
+    private bool IsUnknown(int slot) => _slots[slot].Earlier != EndOrder.NotQueued && _slots[slot].Content.IsNone;
 
     private Entry EntryAt(int slot) => new(this, slot);
 
@@ -195,7 +197,7 @@ public sealed class LruMap : IEntrySlots
 
     private void Fill(int slot, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, int hash)
     {
-        _slots[slot] = new() { Content = _contents.Add(key, value), Hash = hash, ExpiresAt = Moment.Never, Place = HeapPlace.Outside };
+        _slots[slot] = new() { Content = _contents.Add(key, value), Hash = hash, ExpiresAt = Moment.Never, Earlier = EndOrder.NotQueued, Later = HeapPlace.Outside };
         _byKey.Add(slot);
         Bytes += key.Length + value.Length;
     }
@@ -227,18 +229,5 @@ public sealed class LruMap : IEntrySlots
             }
             _contents.Drop(page);
         }
-    }
-
-    /// <summary>The order in which entries end: the same on every node, since no two have one version.</summary>
-    internal readonly struct ByEnd(SlotBlocks<EntrySlot> slots) : IHeapOrder<int>
-    {
-        public bool ComesBefore(int one, int other)
-        {
-            ref readonly var left = ref slots[one];
-            ref readonly var right = ref slots[other];
-            return left.ExpiresAt != right.ExpiresAt ? left.ExpiresAt < right.ExpiresAt : left.Version < right.Version;
-        }
-
-        public ref int PlaceOf(int item) => ref slots[item].Place;
     }
 }

@@ -15,6 +15,9 @@ internal interface ICommandObserver
 /// <summary>Applies the bytes of one entry to a store. It never throws for any bytes.</summary>
 internal static class EntryReader
 {
+    /// <summary>Fewer commands have too little to wait for together.</summary>
+    private const int LookAheadFrom = 4;
+
     /// <summary>False: the bytes are no intact entry of a version and with commands that this build knows.</summary>
     internal static bool TryApply(ReadOnlyMemory<byte> entry, SheetStore store, ICommandObserver observer, out Moment stamp)
     {
@@ -103,8 +106,10 @@ internal static class EntryReader
         ReadOnlyMemory<byte> body, NodeRun run, ulong request, int count, SheetStore store, ICommandObserver observer)
     {
         var reader = new ByteReader(body);
-        for (; count > 0; count--)
+        for (var done = 0; done < count; done++)
         {
+            if (done % Lookahead.MaxKeys == 0 && count - done >= LookAheadFrom)
+                LookAhead(reader, Math.Min(count - done, Lookahead.MaxKeys), run, store);
             request += reader.Unsigned();
             var tag = reader.Byte();
             var session = reader.Unsigned();
@@ -114,5 +119,22 @@ internal static class EntryReader
             observer.Applied(run, request, reply);
         }
         return reader.AtEnd;
+    }
+
+    /// <summary>Has fetched what the sets among the next commands will touch. What cannot be read is for applying to find.</summary>
+    private static void LookAhead(ByteReader reader, int count, NodeRun run, SheetStore store)
+    {
+        var ahead = new Lookahead(store);
+        for (; count > 0; count--)
+        {
+            reader.Unsigned();
+            var tag = reader.Byte();
+            var by = new SessionId(run, reader.Unsigned());
+            if (tag == CommandTags.Of<Set>())
+                ahead.Add(by, Set.Read(ref reader).Key.Span);
+            else if (!CommandTags.TrySkip(tag, ref reader))
+                break;
+        }
+        ahead.Read();
     }
 }

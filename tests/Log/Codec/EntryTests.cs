@@ -58,6 +58,27 @@ public sealed class EntryTests
         Assert.Equal(1, answers.Advances);
     }
 
+    /// <summary>It is read ahead in several parts.</summary>
+    [Fact]
+    public void Every_command_of_a_long_parcel_is_applied_once()
+    {
+        const int Commands = (3 * Lookahead.MaxKeys) + 5;
+        var parcel = new Parcel(new(7));
+        var (by, answers, store) = (new SessionId(parcel.Run, 1), new Answers(), new SheetStore());
+        parcel.Add(new JoinNode(parcel.Run, "n1".Utf8(), 30_000), SessionId.None, new Waiter(), 1, 0);
+        parcel.Add(new OpenSheet("s".Utf8(), "h".Utf8(), Commands), by, new Waiter(), 2, 0);
+        for (var request = 3UL; request <= Commands; request++)
+        {
+            if (request % 100 == 0)
+                parcel.Add(new Delete("k3".Utf8()), by, new Waiter(), request, 0);
+            else
+                parcel.Add(new Set($"k{request % 10}".Utf8(), $"{request}".Utf8(), 1000), by, new Waiter(), request, 0);
+        }
+        Assert.True(EntryReader.TryApply(Entries.Of(new(3), parcel), store, answers, out _));
+        Assert.Equal(Enumerable.Range(1, Commands).Select(static request => ((ulong)request, true)), answers.Heard.Select(heard => (heard.Request, heard.Reply.Succeeded)));
+        Assert.Equal((10, 50), store.CountEntries());
+    }
+
     [Fact]
     public void An_entry_without_commands_moves_time()
     {
