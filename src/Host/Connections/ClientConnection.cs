@@ -134,8 +134,6 @@ internal sealed class ClientConnection
 
     internal void Flush() => _outbox.Flush();
 
-    internal void FlushHere() => _outbox.FlushHere();
-
     /// <summary>Whether the broadcaster will flush it; the applier's own note.</summary>
     internal bool FlushIsDue { get; set; }
 
@@ -410,7 +408,7 @@ internal sealed class ClientConnection
     {
         await _services.Reads.AnswerAsync(this, _reads, isConfirmed);
         _reads.Clear();
-        FlushHere();
+        _outbox.FlushHere();
     }
 
     private ValueTask WritesDoneAsync()

@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using AdvoCache.Host.Fanout;
 using AdvoCache.Host.Frames;
+using AdvoCache.Log;
 
 namespace AdvoCache.Host.Connections;
 
@@ -37,6 +38,9 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
     /// <summary>None while the last is being written and nothing has come since. So most clients only ever have one, which stays in the processor's cache.</summary>
     private Batch? _filling;
     private Batch? _spare;
+
+    /// <summary>What was taken with <see cref="TryBeginHere"/>; of whoever writes.</summary>
+    private Batch? _begun;
     private bool _writing;
     private bool _closing;
     private bool _dead;
@@ -66,6 +70,9 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
     /// <summary>Whether the other end reads fast enough for more to be taken on for it.</summary>
     internal bool HasRoom
         => Volatile.Read(ref _waitingBytes) is var waiting && (waiting <= OutboxLimits.StepBytes || (waiting <= HighMarkBytes && !limits.AllExceeded));
+
+    /// <summary>For who has begun to write: the first bytes, of which it may send some itself.</summary>
+    internal Send Begun => new(stream, _begun?.Small.WrittenMemory ?? default);
 
     /// <summary>Under the gate.</summary>
     private Batch Filling
@@ -214,10 +221,15 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
     {
         lock (_gate)
         {
-            if (_filling is null or { Large.Count: 0, Small.WrittenCount: <= MaxBytesHere })
-                return TryBeginWriteUnderLock();
-            FlushUnderLock();
-            return false;
+            if (_filling is not (null or { Large.Count: 0, Small.WrittenCount: <= MaxBytesHere }))
+            {
+                FlushUnderLock();
+                return false;
+            }
+            if (!TryBeginWriteUnderLock())
+                return false;
+            _begun = TakeBatchUnderLock();
+            return true;
         }
     }
 
@@ -274,13 +286,17 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
     }
 
     /// <summary>Writes what waits, on the calling thread as long as the socket takes it. Called by its writers, after a flush, or by who has begun it.</summary>
-    internal void Write() => _ = WriteAsync();
+    /// <param name="sent">How many bytes of <see cref="Begun"/> the caller has sent.</param>
+    internal void Write(int sent = 0) => _ = WriteAsync(sent);
 
-    private async Task WriteAsync()
+    private async Task WriteAsync(int sent)
     {
+        (var begun, _begun) = (_begun, null);
         try
         {
-            for (var batch = TakeBatch(written: null); batch is not null; batch = TakeBatch(written: batch))
+            if (sent < begun?.Small.WrittenCount)
+                await WritePiecesAsync(begun.Small.WrittenMemory[sent..]);
+            for (var batch = TakeBatch(written: begun); batch is not null; batch = TakeBatch(written: batch))
                 await (batch.Large.Count == 0 ? WritePiecesAsync(batch.Small.WrittenMemory) : WriteMixedAsync(batch));
         }
         catch (Exception gone) when (gone is IOException or OperationCanceledException or ObjectDisposedException or InvalidOperationException)
@@ -318,18 +334,23 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
         {
             if (written is not null)
                 TakeBackUnderLock(written);
-            if (_filling is { IsEmpty: false } batch && !_dead)
-            {
-                _filling = null;
-                // Only one batch is on its way at a time, so all that waits now is in it.
-                (batch.WaitingBytes, batch.DeferredBytes) = (_waitingBytes, _deferredBytes);
+            if (TakeBatchUnderLock() is { } batch)
                 return batch;
-            }
             _writing = false;
             if (_closing || _dead)
                 _ended.TrySetResult();
             return null;
         }
+    }
+
+    private Batch? TakeBatchUnderLock()
+    {
+        if (_filling is not { IsEmpty: false } batch || _dead)
+            return null;
+        _filling = null;
+        // Only one batch is on its way at a time, so all that waits now is in it.
+        (batch.WaitingBytes, batch.DeferredBytes) = (_waitingBytes, _deferredBytes);
+        return batch;
     }
 
     private async ValueTask WriteMixedAsync(Batch batch)

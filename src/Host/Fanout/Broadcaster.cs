@@ -15,6 +15,7 @@ internal sealed class Broadcaster(ReplicaStream replicas, IdleIndex idle, Delive
     private readonly Dictionary<SheetNumber, SheetFeed> _bySheet = [];
     private readonly Dictionary<SessionId, ClientConnection> _bySession = [];
     private readonly List<ClientConnection> _toFlush = [];
+    private readonly WriteGroup _here = new();
     private readonly HashSet<ClientConnection> _all = [];
 
     /// <summary>Made since the last entry.</summary>
@@ -148,10 +149,11 @@ internal sealed class Broadcaster(ReplicaStream replicas, IdleIndex idle, Delive
         {
             connection.FlushIsDue = false;
             if (_replies <= MaxRepliesHere)
-                connection.FlushHere();
+                _here.Add(connection.Outbox);
             else
                 connection.Flush();
         }
+        _here.Write();
         _toFlush.Clear();
         _replies = 0;
         deliveries.Go();

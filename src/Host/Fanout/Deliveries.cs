@@ -14,13 +14,16 @@ internal sealed class Deliveries : IDisposable
     /// <summary>To so few clients the applier writes itself after a pause: another thread would take longer to wake, and costs as much as several.</summary>
     private const int MostHere = 64;
 
+    /// <summary>After so many of those, about 0.1 ms, it offers its processor to other threads.</summary>
+    private const int YieldsAfter = 8;
+
     private readonly Lock _gate = new();
     private readonly TimeProvider _time;
     private readonly OutboxWriters _writers;
     private readonly ITimer _timer;
     private List<SheetFeed> _due = [];
     private List<SheetFeed> _delivering = [];
-    private readonly List<Outbox> _here = [];
+    private readonly WriteGroup _here = new(YieldsAfter, new Yielder().Offer);
     private long _lastAt;
     private bool _waits;
 
@@ -99,8 +102,6 @@ internal sealed class Deliveries : IDisposable
         foreach (var feed in _delivering)
             feed.Deliver(directly ? _here : null);
         _delivering.Clear();
-        foreach (var outbox in _here)
-            outbox.Write();
-        _here.Clear();
+        _here.Write();
     }
 }

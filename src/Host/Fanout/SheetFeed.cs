@@ -86,7 +86,7 @@ internal sealed class SheetFeed
 
     /// <summary>Sends everybody what waits.</summary>
     /// <param name="here">If given, it takes those for whom that is little, and the caller is to write them.</param>
-    internal void Deliver(List<Outbox>? here = null)
+    internal void Deliver(WriteGroup? here = null)
     {
         lock (_gate)
         {
@@ -95,7 +95,7 @@ internal sealed class SheetFeed
             {
                 if (here is null)
                     subscriber.Flush();
-                else if (subscriber.TryBeginHere())
+                else
                     here.Add(subscriber);
             }
         }

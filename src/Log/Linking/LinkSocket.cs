@@ -158,7 +158,7 @@ internal sealed class LinkSocket(WebSocket socket) : IDisposable
         var socket = (await UnwatchedSocket.ConnectAsync(address, token, Prepare)).Socket;
         try
         {
-            socket.Blocking = true; // as a NetworkStream demands; nothing blocks
+            socket.Blocking = true; // as a NetworkStream demands, where there are no loops; nothing blocks
             return loops.StreamOf(socket);
         }
         catch

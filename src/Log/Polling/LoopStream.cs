@@ -12,6 +12,7 @@ internal sealed class LoopStream : Stream, IWatcher
     internal const int MaxReadsAtOnce = 32;
 
     private readonly Socket _socket;
+    private readonly SafeSocketHandle _handle;
     private readonly EventLoop _loop;
     private readonly Reads _reads;
     private readonly Writes _writes;
@@ -20,7 +21,10 @@ internal sealed class LoopStream : Stream, IWatcher
 
     internal LoopStream(Socket socket, EventLoop loop)
     {
-        (_socket, _loop, _reads, _writes) = (socket, loop, new(socket.SafeHandle), new(socket.SafeHandle));
+        (_socket, _handle, _loop) = (socket, socket.SafeHandle, loop);
+        (_reads, _writes) = (new(_handle), new(_handle));
+        // A group send has no flag that keeps it from waiting.
+        socket.Blocking = false;
         _descriptor = loop.Watch(socket, Readiness.Readable | Readiness.Urgent | Readiness.Writable | Readiness.Ended | Readiness.EdgeTriggered, this);
     }
 
@@ -53,7 +57,7 @@ internal sealed class LoopStream : Stream, IWatcher
     /// <summary>For the last bytes of a pipe that is completed. It does not wait: this may be the thread that would tell of room.</summary>
     public override void Write(byte[] buffer, int offset, int count)
     {
-        if (SocketCalls.Send(_socket.SafeHandle, buffer.AsSpan(offset, count)) < count)
+        if (SocketCalls.Send(_handle, buffer.AsSpan(offset, count)) < count)
             throw new IOException("The other end does not read.");
     }
 
@@ -68,6 +72,24 @@ internal sealed class LoopStream : Stream, IWatcher
     public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
 
     public override void SetLength(long value) => throw new NotSupportedException();
+
+    /// <summary>Keeps the socket's descriptor from becoming another's until <see cref="LetClose"/>. False: it is closed.</summary>
+    internal bool TryKeepOpen(out int descriptor)
+    {
+        var isKept = false;
+        descriptor = _descriptor;
+        try
+        {
+            _handle.DangerousAddRef(ref isKept);
+        }
+        catch (ObjectDisposedException)
+        {
+            // The next write tells.
+        }
+        return isKept;
+    }
+
+    internal void LetClose() => _handle.DangerousRelease();
 
     void IWatcher.Ready(Readiness readiness)
     {

@@ -133,19 +133,17 @@ public sealed class SheetFeedTests
     [Fact]
     public async Task The_caller_writes_what_is_little_and_nothing_large()
     {
-        var here = new List<Outbox>();
+        var here = new WriteGroup();
         Tell("a");
         _feed.Deliver(here);
-        Assert.Equal([_one.Outbox, _other.Outbox], here);
         Assert.False(_one.HasMore);
-        here.ForEach(static outbox => outbox.Write());
+        here.Write();
+        Assert.True(_one.HasMore && _other.HasMore);
         Assert.Equal("a", await _one.Next());
         Assert.Equal("a", await _other.Next());
 
         _feed.Tell(new byte[Outbox.SharedFrom], sender: null);
-        here.Clear();
-        _feed.Deliver(here);
-        Assert.Empty(here);
+        _feed.Deliver(here); // and nobody writes the group
         Assert.Equal(4, (await _one.NextBytes()).Length);
     }
 

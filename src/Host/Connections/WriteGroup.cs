@@ -1,0 +1,45 @@
+using AdvoCache.Log;
+
+namespace AdvoCache.Host.Connections;
+
+/// <summary>
+/// Outboxes with little in them, which a thread writes itself instead of waking another: several in one system call (docs/adr/0061). For one thread at a time.
+/// Invariant: an outbox that was added is written by nobody else until <see cref="Write"/> has come to it.
+/// </summary>
+/// <param name="atOnce">How many leave together, <see cref="GroupSend.MaxSends"/> at most.</param>
+/// <param name="between">Is called between one such part and the next.</param>
+internal sealed class WriteGroup(int atOnce = GroupSend.MaxSends, Action? between = null)
+{
+    private readonly List<Outbox> _outboxes = [];
+    private readonly Send[] _sends = new Send[atOnce];
+
+    /// <summary>Takes on what waits in the outbox, if it is little; otherwise that is flushed. <see cref="Write"/> is to follow soon.</summary>
+    internal void Add(Outbox outbox)
+    {
+        if (outbox.TryBeginHere())
+            _outboxes.Add(outbox);
+    }
+
+    /// <summary>Writes them as far as their sockets take it, and never waits.</summary>
+    internal void Write()
+    {
+        for (var first = 0; first < _outboxes.Count; first += atOnce)
+        {
+            if (first > 0)
+                between?.Invoke();
+            WritePart(first, _sends.AsSpan(0, Math.Min(atOnce, _outboxes.Count - first)));
+        }
+        _outboxes.Clear();
+    }
+
+    private void WritePart(int first, Span<Send> sends)
+    {
+        for (var i = 0; i < sends.Length; i++)
+            sends[i] = _outboxes[first + i].Begun;
+        if (sends.Length > 1)
+            GroupSend.Try(sends);
+        for (var i = 0; i < sends.Length; i++)
+            _outboxes[first + i].Write(sends[i].Sent);
+        sends.Clear();
+    }
+}
