@@ -58,9 +58,7 @@ internal static class EntryReader
             return false;
         for (var left = commands; left > 0; left--)
         {
-            body.Unsigned();
-            var tag = body.Byte();
-            body.Unsigned();
+            var tag = ReadHead(ref body).Tag;
             if (body.Failed || !CommandTags.TrySkip(tag, ref body))
                 return false;
         }
@@ -93,9 +91,7 @@ internal static class EntryReader
         var reader = new ByteReader(body);
         for (; count > 0; count--)
         {
-            reader.Unsigned();
-            var tag = reader.Byte();
-            reader.Unsigned();
+            var tag = ReadHead(ref reader).Tag;
             if (reader.Failed || !CommandTags.IsShort(tag) || !CommandTags.TrySkip(tag, ref reader))
                 return false;
         }
@@ -110,9 +106,8 @@ internal static class EntryReader
         {
             if (done % Lookahead.MaxKeys == 0 && count - done >= LookAheadFrom)
                 LookAhead(reader, Math.Min(count - done, Lookahead.MaxKeys), run, store);
-            request += reader.Unsigned();
-            var tag = reader.Byte();
-            var session = reader.Unsigned();
+            var (requestStep, tag, session) = ReadHead(ref reader);
+            request += requestStep;
             var by = session == 0 ? SessionId.None : new SessionId(run, session);
             if (reader.Failed || !CommandTags.TryApply(tag, ref reader, store, by, out var reply))
                 return false;
@@ -127,14 +122,15 @@ internal static class EntryReader
         var ahead = new Lookahead(store);
         for (; count > 0; count--)
         {
-            reader.Unsigned();
-            var tag = reader.Byte();
-            var by = new SessionId(run, reader.Unsigned());
+            var (_, tag, session) = ReadHead(ref reader);
             if (tag == CommandTags.Of<Set>())
-                ahead.Add(by, Set.Read(ref reader).Key.Span);
+                ahead.Add(new(run, session), Set.Read(ref reader).Key.Span);
             else if (!CommandTags.TrySkip(tag, ref reader))
                 break;
         }
         ahead.Read();
     }
+
+    /// <summary>What stands before each command of a parcel: how much greater its request number is than the last, its tag, and the number of its session or 0.</summary>
+    private static (ulong RequestStep, byte Tag, ulong Session) ReadHead(ref ByteReader reader) => (reader.Unsigned(), reader.Byte(), reader.Unsigned());
 }
