@@ -136,7 +136,7 @@ public sealed class SheetFeedTests
         var here = new WriteGroup();
         Tell("a");
         _feed.Deliver(here);
-        Assert.False(_one.HasMore);
+        Assert.False(_one.HasMore || _other.HasMore);
         here.Write();
         Assert.True(_one.HasMore && _other.HasMore);
         Assert.Equal("a", await _one.Next());
