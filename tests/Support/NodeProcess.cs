@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Net.Sockets;
 using System.Text.RegularExpressions;
 
 namespace AdvoCache.Tests.Support;
@@ -132,8 +133,9 @@ public sealed partial class NodeProcess : IAsyncDisposable
             using var answer = await _http.GetAsync(new Uri(HttpAddress, digest ? "status?digest=1" : "status"));
             return answer.IsSuccessStatusCode ? NodeStatus.Parse(await answer.Content.ReadAsStringAsync()) : null;
         }
-        catch (Exception unreachable) when (unreachable is HttpRequestException or TaskCanceledException or IOException)
+        catch (Exception unreachable) when (unreachable is HttpRequestException or TaskCanceledException or IOException or SocketException)
         {
+            // HttpClient does not wrap the last of them when a connection is reset right after it was made.
             return null;
         }
     }
