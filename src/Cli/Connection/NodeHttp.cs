@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 
@@ -29,7 +30,7 @@ internal static class NodeHttp
             using var response = await Http.SendAsync(request, either.Token);
             return new((int)response.StatusCode, Parse(await response.Content.ReadAsByteArrayAsync(either.Token)));
         }
-        catch (HttpRequestException unreachable)
+        catch (Exception unreachable) when (unreachable is HttpRequestException or SocketException) // the latter if it is reset right after it was made
         {
             throw CommandException.Unavailable($"{address} does not answer: {unreachable.Message}", unreachable);
         }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Net;
+using System.Net.Sockets;
 
 namespace AdvoCache.Host.CommandLine;
 
@@ -43,7 +44,7 @@ internal static class HealthCheckCommand
             using var response = await client.GetAsync(address, cancellationToken);
             return response.IsSuccessStatusCode ? null : $"{address} answers {(int)response.StatusCode}";
         }
-        catch (HttpRequestException e)
+        catch (Exception e) when (e is HttpRequestException or SocketException) // the latter if it is reset right after it was made
         {
             return $"{address} does not answer: {e.Message}";
         }
