@@ -85,6 +85,9 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
         }
     }
 
+    /// <summary>Brings into the processor's cache what the next frame will touch, and answers a number that means nothing. It takes no lock, so several outboxes wait for memory together.</summary>
+    internal int ReadAhead() => (_filling is { } batch ? batch.Small.FreeCapacity + batch.Large.Count : 0) + (stream.CanWrite ? 1 : 0);
+
     /// <summary>Whether a write is under way of which the other end took something since this was asked last.</summary>
     internal bool IsBeingTaken()
     {

@@ -7,8 +7,8 @@ namespace AdvoCache.Host.Connections;
 /// Invariant: an outbox that was added is written by nobody else until <see cref="Write"/> has come to it.
 /// </summary>
 /// <param name="atOnce">How many leave together, <see cref="GroupSend.MaxSends"/> at most.</param>
-/// <param name="between">Is called between one such part and the next.</param>
-internal sealed class WriteGroup(int atOnce = GroupSend.MaxSends, Action? between = null)
+/// <param name="beforePart">Is called before each such part, but not before a smaller rest.</param>
+internal sealed class WriteGroup(int atOnce = GroupSend.MaxSends, Action? beforePart = null)
 {
     private readonly List<Outbox> _outboxes = [];
     private readonly Send[] _sends = new Send[atOnce];
@@ -25,9 +25,10 @@ internal sealed class WriteGroup(int atOnce = GroupSend.MaxSends, Action? betwee
     {
         for (var first = 0; first < _outboxes.Count; first += atOnce)
         {
-            if (first > 0)
-                between?.Invoke();
-            WritePart(first, _sends.AsSpan(0, Math.Min(atOnce, _outboxes.Count - first)));
+            var count = Math.Min(atOnce, _outboxes.Count - first);
+            if (count == atOnce)
+                beforePart?.Invoke();
+            WritePart(first, _sends.AsSpan(0, count));
         }
         _outboxes.Clear();
     }

@@ -14,8 +14,8 @@ internal sealed class Deliveries : IDisposable
     /// <summary>To so few clients the applier writes itself after a pause: another thread would take longer to wake, and costs as much as several.</summary>
     private const int MostHere = 64;
 
-    /// <summary>After so many of those, about 0.1 ms, it offers its processor to other threads.</summary>
-    private const int YieldsAfter = 8;
+    /// <summary>Before each so many of those, about 0.1 ms, it offers its processor to other threads.</summary>
+    private const int YieldsEvery = 8;
 
     private readonly Lock _gate = new();
     private readonly TimeProvider _time;
@@ -23,7 +23,7 @@ internal sealed class Deliveries : IDisposable
     private readonly ITimer _timer;
     private List<SheetFeed> _due = [];
     private List<SheetFeed> _delivering = [];
-    private readonly WriteGroup _here = new(YieldsAfter, new Yielder().Offer);
+    private readonly WriteGroup _here = new(YieldsEvery, new Yielder().Offer);
     private long _lastAt;
     private bool _waits;
 

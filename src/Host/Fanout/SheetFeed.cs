@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 using AdvoCache.Host.Connections;
 using AdvoCache.Host.Frames;
 
@@ -90,6 +91,8 @@ internal sealed class SheetFeed
     {
         lock (_gate)
         {
+            if (here is not null)
+                ReadAhead();
             GiveAll();
             foreach (var subscriber in _subscribers)
             {
@@ -110,6 +113,16 @@ internal sealed class SheetFeed
             if (!ReferenceEquals(subscriber, sender))
                 subscriber.Share(message);
         }
+    }
+
+    /// <summary>After a pause no outbox is in the processor's cache (docs/adr/0062). Without the sum the compiler could leave the reads out.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private int ReadAhead()
+    {
+        var sum = 0;
+        foreach (var subscriber in _subscribers)
+            sum += subscriber.ReadAhead();
+        return sum;
     }
 
     private void GiveAll()

@@ -1,7 +1,7 @@
 namespace AdvoCache.Host.Fanout;
 
 /// <summary>
-/// Offers the processor to other threads while a change is told: a client on this machine may be waiting for it, and would hear nothing until all are told (docs/adr/0061).
+/// Offers the processor to other threads while a change is told: a client or another node on this machine may be waiting for it, and would do nothing until all are told (docs/adr/0061, 0062).
 /// But a thread that computes keeps it for a whole time slice. Invariant: at most one offer in <see cref="OffersPerLoss"/> ends so, after the first few. For one thread at a time.
 /// </summary>
 /// <param name="time">Measures the yields.</param>

@@ -118,12 +118,7 @@ internal sealed class RaftConnection : IDisposable
     }
 
     /// <summary>Offers the processor to other threads once, unless that has cost much lately. For the thread that reads.</summary>
-    internal void GiveWay()
-    {
-        _spinner.Begin();
-        if (_spinner.Spins)
-            _spinner.Yield();
-    }
+    internal void GiveWay() => _spinner.GiveWay();
 
     /// <summary>Takes what has arrived of small frames without waiting; <see cref="HasNext"/> tells whether one is whole. False: the connection has ended. On Linux.</summary>
     internal bool TryReceiveAtHand()

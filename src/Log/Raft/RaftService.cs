@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using DotNext.Net.Cluster;
 
 namespace AdvoCache.Log;
@@ -8,8 +9,14 @@ namespace AdvoCache.Log;
 /// </summary>
 internal sealed class RaftService(RaftNode raft, DurableLog log, string from, RaftConnection connection)
 {
-    /// <summary>A small part of the election timeout; twice that is less than the time from one heartbeat to the next, which is half of it.</summary>
-    private const int HearEveryMs = 20;
+    /// <summary>While something takes long. A small part of the election timeout.</summary>
+    private const int SayWaitEveryMs = 20;
+
+    /// <summary>With <see cref="HearLater"/> less than the time from one heartbeat to the next, which is half of the election timeout.</summary>
+    private const int HearEveryMs = 30;
+
+    /// <summary>The library wakes the pool when it hears of the leader. So long after a message its changes are mostly committed and told (docs/adr/0062).</summary>
+    private static readonly TimeSpan HearLater = TimeSpan.FromMilliseconds(3);
 
     private readonly ClusterMemberId _sender = RaftNode.IdOf(from);
     private readonly byte[] _answer = new byte[RaftAnswer.Bytes];
@@ -17,6 +24,9 @@ internal sealed class RaftService(RaftNode raft, DurableLog log, string from, Ra
     /// <summary>Of the sender as the leader whom this node follows.</summary>
     private long _leaderTerm = RaftMessage.NoTerm;
     private long _heardAt;
+
+    /// <summary>When the message arrived that the library is to hear of next, if there is one.</summary>
+    private long? _toHearOf;
 
     /// <summary>Entries that came together are synced together. Answers keep the order of what was asked.</summary>
     private readonly Queue<Taken> _taken = new();
@@ -26,16 +36,18 @@ internal sealed class RaftService(RaftNode raft, DurableLog log, string from, Ra
     internal void Run()
     {
         Action wait = SayWait;
+        Func<TimeSpan> maySleep = HearIfDue;
         try
         {
-            while (connection.TryRead(out var frame, wait))
+            while (connection.TryRead(out var frame, wait, maySleep))
             {
+                var arrivedAt = Stopwatch.GetTimestamp();
                 Serve(frame.Span);
-                if (connection.HasNext)
-                    continue;
-                AnswerTaken();
-                // Behind the answer, for which the leader waits. The news of a commit, which mostly comes next, would wait for this; behind that is the better moment, if it comes in time.
-                HearAgain(after: 2 * HearEveryMs);
+                if (!connection.HasNext)
+                    AnswerTaken();
+                if (SilentMs >= HearEveryMs)
+                    _toHearOf ??= arrivedAt;
+                HearIfDue();
             }
             if (_leaderTerm != RaftMessage.NoTerm && !connection.Closed.IsCancellationRequested)
                 raft.Succession.LeaderLeft(_sender, _leaderTerm);
@@ -68,7 +80,6 @@ internal sealed class RaftService(RaftNode raft, DurableLog log, string from, Ra
             case RaftRequest.Tell:
                 if (message.Term == _leaderTerm && log.TryFollow(message, [], out _, out _))
                     Commit(message.Committed);
-                HearAgain(after: HearEveryMs);
                 break;
             default:
                 Answer(Ask(message));
@@ -114,7 +125,7 @@ internal sealed class RaftService(RaftNode raft, DurableLog log, string from, Ra
     {
         try
         {
-            while (!synced.IsCompleted && Task.WaitAny([synced], HearEveryMs) < 0)
+            while (!synced.IsCompleted && Task.WaitAny([synced], SayWaitEveryMs) < 0)
                 SayWait();
             synced.GetAwaiter().GetResult();
             return true;
@@ -130,17 +141,30 @@ internal sealed class RaftService(RaftNode raft, DurableLog log, string from, Ra
     /// <summary>While something takes long: keeps this node from standing for election, and the leader from taking it for dead.</summary>
     private void SayWait()
     {
-        if (SilentMs < HearEveryMs)
+        if (SilentMs < SayWaitEveryMs)
             return;
-        HearAgain(after: 0);
+        HearAgain();
         _heardAt = Environment.TickCount64;
         Answer(new(RaftOutcome.Wait, Term: 0, Index: 0));
     }
 
-    /// <summary>Has the library know that the leader lives, if it has heard nothing of it for so many milliseconds.</summary>
-    private void HearAgain(int after)
+    /// <summary>Answers how long the thread may sleep before it asks again, in whole milliseconds.</summary>
+    private TimeSpan HearIfDue()
     {
-        if (_leaderTerm != RaftMessage.NoTerm && SilentMs >= after)
+        if (_toHearOf is not { } arrivedAt)
+            return RaftConnection.LookEvery;
+        var left = HearLater - Stopwatch.GetElapsedTime(arrivedAt);
+        if (left > TimeSpan.Zero)
+            return TimeSpan.FromMilliseconds(Math.Ceiling(left.TotalMilliseconds));
+        HearAgain();
+        return RaftConnection.LookEvery;
+    }
+
+    /// <summary>Has the library know that the leader lives, if the sender is that.</summary>
+    private void HearAgain()
+    {
+        _toHearOf = null;
+        if (_leaderTerm != RaftMessage.NoTerm)
             TryHear(_leaderTerm, out _);
     }
 

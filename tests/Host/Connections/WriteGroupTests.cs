@@ -40,18 +40,18 @@ public sealed class WriteGroupTests
     }
 
     [Fact]
-    public void Between_two_parts_the_first_is_written_and_the_second_is_not()
+    public void Before_each_whole_part_those_before_it_are_written_and_no_others()
     {
-        var clients = Enumerable.Range(0, 5).Select(static _ => new FeedClient()).ToArray();
+        var clients = Enumerable.Range(0, 7).Select(static _ => new FeedClient()).ToArray();
         var written = new List<int>();
-        var group = new WriteGroup(atOnce: 2, between: () => written.Add(clients.Count(static client => client.HasMore)));
+        var group = new WriteGroup(atOnce: 2, beforePart: () => written.Add(clients.Count(static client => client.HasMore)));
         foreach (var client in clients)
         {
             client.Outbox.Text("a"u8);
             group.Add(client.Outbox);
         }
         group.Write();
-        Assert.Equal([2, 4], written);
+        Assert.Equal([0, 2, 4], written);
         Assert.All(clients, static client => Assert.True(client.HasMore));
     }
 

@@ -14,11 +14,36 @@ public sealed class SpinnerTests
     public SpinnerTests() => _spinner = new(_time, () => _time.Advance(_yieldTakes));
 
     [Fact]
-    public void Each_wait_spins_for_a_moment_however_long_the_sleep_before_was()
+    public void Under_load_each_wait_spins_for_a_moment()
     {
+        for (var wait = 0; wait < 10; wait++)
+        {
+            Assert.Equal(5, YieldsOfAWait(Short));
+            _time.Advance(TimeSpan.FromMilliseconds(4));
+        }
+    }
+
+    [Fact]
+    public void After_a_pause_it_spins_only_when_messages_keep_coming()
+    {
+        _time.Advance(TimeSpan.FromMilliseconds(6));
+        Assert.Equal(0, YieldsOfAWait(Short));
+        _time.Advance(TimeSpan.FromMilliseconds(1));
+        Assert.Equal(0, YieldsOfAWait(Short));
+        _time.Advance(TimeSpan.FromMilliseconds(1));
         Assert.Equal(5, YieldsOfAWait(Short));
+    }
+
+    [Fact]
+    public void It_gives_way_after_a_pause_too_but_not_after_a_loss()
+    {
         _time.Advance(TimeSpan.FromSeconds(1));
-        Assert.Equal(5, YieldsOfAWait(Short));
+        _spinner.Begin();
+        _yieldTakes = TimeSpan.FromMilliseconds(3);
+        var before = _time.GetTimestamp();
+        _spinner.GiveWay();
+        _spinner.GiveWay();
+        Assert.Equal(_yieldTakes, _time.GetElapsedTime(before));
     }
 
     [Fact]
@@ -34,9 +59,11 @@ public sealed class SpinnerTests
     public void Who_lost_the_processor_by_a_yield_sleeps_at_once_for_a_while(int lostMs, int restMs)
     {
         Assert.Equal(1, YieldsOfAWait(TimeSpan.FromMilliseconds(lostMs)));
-        _time.Advance(TimeSpan.FromMilliseconds(restMs - 1));
-        Assert.Equal(0, YieldsOfAWait(Short));
-        _time.Advance(TimeSpan.FromMilliseconds(1));
+        for (var ms = 0; ms < restMs; ms++)
+        {
+            Assert.Equal(0, YieldsOfAWait(Short));
+            _time.Advance(TimeSpan.FromMilliseconds(1));
+        }
         Assert.Equal(5, YieldsOfAWait(Short));
     }
 

@@ -1,5 +1,9 @@
+using System.Runtime.CompilerServices;
 using AdvoCache.Core;
 using AdvoCache.Log;
+using AdvoCache.Tests.Support;
+using DotNext.Diagnostics;
+using DotNext.Net.Cluster.Consensus.Raft;
 
 namespace AdvoCache.Tests.Log.Raft;
 
@@ -9,6 +13,8 @@ public sealed class RaftServiceTests : IAsyncLifetime
     private OneOfThree _node = null!;
     private RaftConnection _leader = null!;
     private Thread _service = null!;
+
+    private Timestamp HeardAt => Timestamp.VolatileRead(ref LeaderHeardAtOf(_node.Raft));
 
     public async Task InitializeAsync()
     {
@@ -44,6 +50,27 @@ public sealed class RaftServiceTests : IAsyncLifetime
         Assert.Equal((RaftOutcome.Refused, 0), Hear());
         Assert.Equal((RaftOutcome.Accepted, 4), Hear());
     }
+
+    /// <summary>Or the node would stand for election under a leader that has nothing to say but its heartbeats.</summary>
+    [Fact]
+    public async Task The_library_hears_of_a_message_that_no_other_follows_and_of_the_silence_not()
+    {
+        const long Term = 1_000;
+        _leader.Send(Append(Term, after: 0, afterTerm: 0));
+        Assert.Equal((RaftOutcome.Accepted, 1), Hear());
+        await Silence();
+        var before = HeardAt;
+
+        _leader.Send(Frame(new(RaftRequest.Append, Term, Index: 1, IndexTerm: Term, Committed: 0)));
+        Assert.Equal((RaftOutcome.Accepted, 1), Hear());
+        await Eventually.Until("the library has heard", () => HeardAt > before);
+        await Silence();
+
+        Task Silence() => Eventually.Until("the library has heard nothing for a while", () => HeardAt.ElapsedMilliseconds > 100);
+    }
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "lastUpdated")]
+    private static extern ref Timestamp LeaderHeardAtOf(RaftCluster<RaftMember> raft);
 
     private static byte[] Append(long term, long after, long afterTerm) => Frame(new(RaftRequest.Append, term, after, afterTerm, Committed: 0), Codec.Entries.Of(new Moment(1)));
 
