@@ -25,10 +25,11 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
         new("mixed", 64, 1, 4096), new("mixed", 64, 32, 4096), new("mixed", 1, 1, 4096), new("mixed", 1, 32, 4096),
     ];
 
-    private static readonly FanOutWork[] FanOuts = [new(100, 1), new(100, 32), new(100, 1, WritesPerSecond: 50)];
+    private static readonly FanOutWork PacedFanOut = new(100, 1, WritesPerSecond: 50);
+    private static readonly FanOutWork[] FanOuts = [new(100, 1), new(100, 32), PacedFanOut];
 
     /// <summary>Works that start what they measure themselves.</summary>
-    private static readonly string[] OwnSystems = ["memory", "growth", "follow"];
+    private static readonly string[] OwnSystems = ["alone", "memory", "growth", "follow"];
 
     private readonly Results _results = new();
     private readonly Meter _meter = new(TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(parsed.GetValue(options.Seconds)));
@@ -91,6 +92,8 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
             foreach (var target in targets)
                 await target.DisposeAsync();
         }
+        if (works.Contains("alone"))
+            await MeasureAloneAsync();
         if (works.Contains("memory"))
             await MeasureMemoryAsync();
         if (works.Contains("growth"))
@@ -99,24 +102,46 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
             await MeasureFollowingAsync();
     }
 
+    /// <summary>Each system is started for its turn: beside idle ones this work's p99 is that of the writes which meet their heartbeats (docs/adr/0063).</summary>
+    private async Task MeasureAloneAsync()
+    {
+        var name = $"{PacedFanOut.Name}, alone";
+        for (var round = 0; round < Rounds; round++)
+        {
+            await OneAtATimeAsync((system, program) => new(system, program, 3, Placement.Leader, Scratch), async target =>
+            {
+                await target.StartAsync();
+                WarmUp([target]);
+                _results.Add(PacedFanOut.Measure(target, _meter) with { Work = name });
+            });
+        }
+        Console.WriteLine(_results.Table(name));
+    }
+
     private async Task MeasureMemoryAsync()
     {
-        List<Target> targets = [Roomy("advocache 3", Program), new RedisTarget(wait: false, Scratch)];
-        if (Host is { } host)
-            targets.Add(Roomy("advocache 3 other", host));
-        foreach (var target in targets)
-        {
-            await using (target)
-            {
-                if (target.Missing is null)
-                    await MemoryWork.MeasureAsync(target, _results);
-            }
-        }
+        await OneAtATimeAsync(Roomy, target => MemoryWork.MeasureAsync(target, _results));
 
         AdvoCacheTarget Roomy(string name, string program) => new(name, program, 3, Placement.Leader, Scratch)
         {
             Settings = { ["ADVO_CACHE_CAPACITY"] = MemoryWork.Entries.ToString(CultureInfo.InvariantCulture), ["ADVO_CACHE_TTL_MINUTES"] = "600" },
         };
+    }
+
+    /// <summary>The builds of AdvoCache and Redis, one after the other, none of them started yet. Each is gone before the next has its turn.</summary>
+    private async Task OneAtATimeAsync(Func<string, string, AdvoCacheTarget> cluster, Func<Target, Task> measure)
+    {
+        List<Target> targets = [cluster("advocache 3", Program), new RedisTarget(wait: false, Scratch)];
+        if (Host is { } host)
+            targets.Add(cluster("advocache 3 other", host));
+        foreach (var target in targets)
+        {
+            await using (target)
+            {
+                if (target.Missing is null)
+                    await measure(target);
+            }
+        }
     }
 
     private async Task MeasureGrowthAsync()

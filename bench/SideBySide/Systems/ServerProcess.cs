@@ -19,9 +19,9 @@ internal sealed class ServerProcess : IDisposable
             start.Environment[variable] = value;
         OutputPath = Path.Combine(directory, name + ".out");
         _output = new StreamWriter(OutputPath) { AutoFlush = true };
+        _process = Process.Start(start) ?? throw new InvalidOperationException($"{program} did not start.");
         // Also when the driver is stopped in the middle.
         AppDomain.CurrentDomain.ProcessExit += (_, _) => Dispose();
-        _process = Process.Start(start) ?? throw new InvalidOperationException($"{program} did not start.");
         _process.OutputDataReceived += (_, line) => Print(line.Data);
         _process.ErrorDataReceived += (_, line) => Print(line.Data);
         _process.BeginOutputReadLine();

@@ -55,7 +55,7 @@ internal sealed class Comparison(IReadOnlyList<Target> targets, Results results,
         Target[] suited = [.. targets.Where(suits)];
         for (var round = 0; round < rounds; round++)
         {
-            // Whoever comes behind another is a little better or worse off for it; so everybody does.
+            // Each round begins with another one.
             for (var turn = 0; turn < suited.Length; turn++)
                 results.Add(measure(suited[(round + turn) % suited.Length]));
         }
