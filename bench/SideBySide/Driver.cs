@@ -102,7 +102,7 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
             await MeasureFollowingAsync();
     }
 
-    /// <summary>Each system is started for its turn: beside idle ones this work's p99 is that of the writes which meet their heartbeats (docs/adr/0063).</summary>
+    /// <summary>The paced fan-out without the heartbeats of idle systems: each is started for its turn (docs/adr/0063).</summary>
     private async Task MeasureAloneAsync()
     {
         var name = $"{PacedFanOut.Name}, alone";
