@@ -143,8 +143,8 @@ internal sealed class RaftService(RaftNode raft, DurableLog log, string from, Ra
     {
         if (SilentMs < SayWaitEveryMs)
             return;
+        _heardAt = Environment.TickCount64; // also if the sender is no leader yet
         HearAgain();
-        _heardAt = Environment.TickCount64;
         Answer(new(RaftOutcome.Wait, Term: 0, Index: 0));
     }
 
@@ -171,11 +171,12 @@ internal sealed class RaftService(RaftNode raft, DurableLog log, string from, Ra
     /// <summary>Has the library take the sender for the leader of a term, if it is; gives this node's term.</summary>
     private bool TryHear(long leaderTerm, out long term)
     {
+        // Not afterwards: the library notes the moment first, and may then wait for the disk.
+        _heardAt = Environment.TickCount64;
         (var follows, term) = raft.HearAsync(_sender, leaderTerm).GetAwaiter().GetResult();
         _leaderTerm = follows ? leaderTerm : RaftMessage.NoTerm;
         if (follows)
             raft.LeaderIsNear = connection.RoundTrip < RaftConnection.FarAway;
-        _heardAt = Environment.TickCount64;
         return follows;
     }
 

@@ -52,21 +52,32 @@ public sealed class RaftServiceTests : IAsyncLifetime
     }
 
     /// <summary>Or the node would stand for election under a leader that has nothing to say but its heartbeats.</summary>
-    [Fact]
-    public async Task The_library_hears_of_a_message_that_no_other_follows_and_of_the_silence_not()
+    /// <param name="isSlowToFollow">As when the new term goes to a busy disk.</param>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_library_hears_of_a_message_that_no_other_follows_and_of_the_silence_not(bool isSlowToFollow)
     {
         const long Term = 1_000;
+        if (isSlowToFollow)
+            _node.Raft.LeaderChanged = () => Silence().Wait();
+        await Eventually.Until("the library knows the others", () => _node.Raft.Others.Length == 2);
         _leader.Send(Append(Term, after: 0, afterTerm: 0));
         Assert.Equal((RaftOutcome.Accepted, 1), Hear());
-        await Silence();
-        var before = HeardAt;
+        var before = await Silence();
 
         _leader.Send(Frame(new(RaftRequest.Append, Term, Index: 1, IndexTerm: Term, Committed: 0)));
         Assert.Equal((RaftOutcome.Accepted, 1), Hear());
         await Eventually.Until("the library has heard", () => HeardAt > before);
         await Silence();
+    }
 
-        Task Silence() => Eventually.Until("the library has heard nothing for a while", () => HeardAt.ElapsedMilliseconds > 100);
+    /// <summary>Gives the moment at which it began.</summary>
+    private async Task<Timestamp> Silence()
+    {
+        var since = default(Timestamp);
+        await Eventually.Until("the library has heard nothing for a while", () => (since = HeardAt).ElapsedMilliseconds > 100);
+        return since;
     }
 
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "lastUpdated")]
