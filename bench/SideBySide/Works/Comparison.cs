@@ -6,6 +6,9 @@ namespace AdvoCache.Bench.Works;
 /// <summary>The same works for all targets, in turn, several rounds: so that whatever else the machine does falls on all of them.</summary>
 internal sealed class Comparison(IReadOnlyList<Target> targets, Results results, int rounds, Meter meter, Action<string> note)
 {
+    /// <summary>Each round has another order, so that nobody always meets what the same predecessor leaves behind. All runs draw the same.</summary>
+    private readonly Random _order = new(1);
+
     internal void Requests(IEnumerable<RequestWork> works)
     {
         foreach (var work in works)
@@ -55,9 +58,9 @@ internal sealed class Comparison(IReadOnlyList<Target> targets, Results results,
         Target[] suited = [.. targets.Where(suits)];
         for (var round = 0; round < rounds; round++)
         {
-            // Each round begins with another one.
-            for (var turn = 0; turn < suited.Length; turn++)
-                results.Add(measure(suited[(round + turn) % suited.Length]));
+            _order.Shuffle(suited);
+            foreach (var target in suited)
+                results.Add(measure(target));
         }
         note(results.Table(name));
     }
