@@ -10,7 +10,6 @@ internal sealed class EncodedContent(SheetContent source, bool isShared)
 {
     private readonly Lock _gate = new();
     private readonly List<byte[]> _parts = [];
-    private ArrayBufferWriter<byte> _encoding = new();
     private bool _isWhole;
 
     internal int Count => source.Count;
@@ -38,10 +37,8 @@ internal sealed class EncodedContent(SheetContent source, bool isShared)
 
     private void EncodeNext()
     {
-        _encoding.ResetWrittenCount();
-        _isWhole = !source.WriteMembers(_encoding);
-        _parts.Add(_encoding.WrittenSpan.ToArray());
-        if (_isWhole)
-            _encoding = new(); // Nothing more is encoded.
+        var part = Scratch.Take();
+        _isWhole = !source.WriteMembers(part);
+        _parts.Add(part.WrittenSpan.ToArray());
     }
 }

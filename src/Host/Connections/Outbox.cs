@@ -379,7 +379,7 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
     private async Task WriteDeferredAsync(IDeferredMessage message)
     {
         var header = new byte[MaxHeaderBytes];
-        var part = new ArrayBufferWriter<byte>(1024);
+        var part = writers.Parts.Get();
         for (bool isFirst = true, isLast = false; !isLast; isFirst = false)
         {
             await Task.Yield(); // a large sheet takes its time, which is not a socket's
@@ -392,6 +392,7 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
             header.AsMemory(0, length).CopyTo(frame);
             await WritePiecesAsync(frame);
         }
+        writers.Parts.Return(part); // not after a failure: the stream may hold it still
     }
 
     /// <summary>Many messages a write, as with those that were queued one by one.</summary>

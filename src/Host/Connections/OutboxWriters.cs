@@ -14,6 +14,8 @@ internal sealed class OutboxWriters : IThreadPoolWorkItem
     private readonly ConcurrentQueue<Outbox> _due = new();
     private int _threads;
 
+    internal PartBuffers Parts { get; } = new();
+
     internal void Write(Outbox outbox)
     {
         _due.Enqueue(outbox);

@@ -37,8 +37,10 @@ internal sealed unsafe partial class NativeBlocks : IBlockStore
             _room = Math.Max(ChunkBytes, length);
             _next = (nint)NativeMemory.AlignedAlloc((nuint)_room, HugePageBytes);
             // The applier waits for this copy, and a page of the usual size would cost it a fault for each 4 KiB. A kernel that has no others says no.
+            // Not for the beginning, which is all that a small state needs: a fresh huge page can take milliseconds (docs/adr/0064).
+            var usual = _chunks.Count == 0 ? HugePageBytes : 0;
             if (OperatingSystem.IsLinux())
-                _ = Advise(_next, (nuint)_room, HugePages);
+                _ = Advise(_next + usual, (nuint)(_room - usual), HugePages);
             _chunks.Add(_next);
         }
         block.CopyTo(new((void*)_next, _room));

@@ -44,6 +44,30 @@ public sealed class OutboxTests
     }
 
     [Fact]
+    public async Task Clients_that_get_their_parts_one_after_the_other_need_one_buffer()
+    {
+        var writers = new OutboxWriters();
+        using var stream = new BusyStream();
+        foreach (var message in "abc")
+            await SendDeferredAsync(stream, writers, message);
+        Assert.Equal(["a", "b", "c"], stream.Writes);
+        Assert.Single(stream.Buffers);
+    }
+
+    /// <summary>Or a slow client would be sent another tenant's sheet.</summary>
+    [Fact]
+    public async Task A_part_that_is_not_written_yet_keeps_its_buffer()
+    {
+        var writers = new OutboxWriters();
+        using var slow = new BusyStream();
+        using var other = new BusyStream();
+        slow.Meanwhile.Enqueue(() => SendDeferredAsync(other, writers, 'x').Wait());
+        await SendDeferredAsync(slow, writers, 'a');
+        Assert.Equal(["a"], slow.Writes);
+        Assert.Equal(["x"], other.Writes);
+    }
+
+    [Fact]
     public void What_a_client_asked_for_does_not_count_against_the_broadcasts_behind_it()
     {
         var cut = new ManualResetEventSlim();
@@ -123,6 +147,14 @@ public sealed class OutboxTests
         Assert.Equal(2, stream.Buffers.Count);
     }
 
+    private static Task SendDeferredAsync(Stream stream, OutboxWriters writers, char message)
+    {
+        var outbox = new Outbox(stream, writers, new(long.MaxValue), static () => { });
+        outbox.Deferred(new Parted(parts: 1, length: 1, message), bytes: 1);
+        outbox.Finish();
+        return outbox.Ended;
+    }
+
     private static async Task<string> Receive(WebSocket client)
     {
         var buffer = new ArrayBufferWriter<byte>();
@@ -163,13 +195,13 @@ public sealed class OutboxTests
         }
     }
 
-    private sealed class Parted(int parts, int length) : IDeferredMessage
+    private sealed class Parted(int parts, int length, char first = 'a') : IDeferredMessage
     {
         private int _part;
 
         public bool WritePart(ArrayBufferWriter<byte> output)
         {
-            output.GetSpan(length)[..length].Fill((byte)('a' + _part));
+            output.GetSpan(length)[..length].Fill((byte)(first + _part));
             output.Advance(length);
             return ++_part < parts;
         }

@@ -63,6 +63,21 @@ public sealed class SheetContentsTests
     }
 
     [Fact]
+    public void Encoding_allocates_little_more_than_what_is_kept()
+    {
+        for (var i = 0; i < 200; i++)
+            Set($"key {i}", $"\"{new string('x', 100)}\"");
+        var output = new ArrayBufferWriter<byte>(IDeferredMessage.PartBytes);
+        Read(Content()); // the thread's buffer grows once
+        Set("a", "3");
+        var content = Content();
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        Assert.False(content.WritePart(0, output));
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, output.WrittenCount, output.WrittenCount * 3 / 2);
+    }
+
+    [Fact]
     public void What_nobody_asks_for_is_given_up()
     {
         var first = Content();
