@@ -58,9 +58,9 @@ internal sealed class Comparison(IReadOnlyList<Target> targets, Results results,
         Target[] suited = [.. targets.Where(suits)];
         for (var round = 0; round < rounds; round++)
         {
-            _order.Shuffle(suited);
             foreach (var target in suited)
                 results.Add(measure(target));
+            _order.Shuffle(suited); // afterwards: the tables have the order of the first round
         }
         note(results.Table(name));
     }
