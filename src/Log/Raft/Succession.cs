@@ -161,7 +161,10 @@ internal sealed class Succession(RaftNode raft, NodeOptions options)
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "electionTimeout")]
     private static extern ref int ElectionTimeoutOf(RaftCluster<RaftMember> raft);
 
-    private bool IsLeaderForgotten => Timestamp.VolatileRead(ref LeaderHeardAtOf(raft)).IsEmpty;
+    /// <summary>When the library last heard of a leader; empty if that is forgotten.</summary>
+    internal Timestamp LeaderHeardAt => Timestamp.VolatileRead(ref LeaderHeardAtOf(raft));
+
+    private bool IsLeaderForgotten => LeaderHeardAt.IsEmpty;
 
     /// <summary>Who has just heard a leader votes for nobody else.</summary>
     private void ForgetLeader() => Timestamp.VolatileWrite(ref LeaderHeardAtOf(raft), default);

@@ -1,9 +1,7 @@
-using System.Runtime.CompilerServices;
 using AdvoCache.Core;
 using AdvoCache.Log;
 using AdvoCache.Tests.Support;
 using DotNext.Diagnostics;
-using DotNext.Net.Cluster.Consensus.Raft;
 
 namespace AdvoCache.Tests.Log.Raft;
 
@@ -14,7 +12,7 @@ public sealed class RaftServiceTests : IAsyncLifetime
     private RaftConnection _leader = null!;
     private Thread _service = null!;
 
-    private Timestamp HeardAt => Timestamp.VolatileRead(ref LeaderHeardAtOf(_node.Raft));
+    private Timestamp HeardAt => _node.Raft.Succession.LeaderHeardAt;
 
     public async Task InitializeAsync()
     {
@@ -79,9 +77,6 @@ public sealed class RaftServiceTests : IAsyncLifetime
         await Eventually.Until("the library has heard nothing for a while", () => (since = HeardAt).ElapsedMilliseconds > 100);
         return since;
     }
-
-    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "lastUpdated")]
-    private static extern ref Timestamp LeaderHeardAtOf(RaftCluster<RaftMember> raft);
 
     private static byte[] Append(long term, long after, long afterTerm) => Frame(new(RaftRequest.Append, term, after, afterTerm, Committed: 0), Codec.Entries.Of(new Moment(1)));
 
