@@ -42,6 +42,9 @@ internal sealed class ConnectionServices
     /// <summary>Needs no disposal: it has no timer, and nobody waits once the connections are gone.</summary>
     internal MessageLimit LargeMessages { get; }
 
+    /// <summary>For what clients send. Not those of <see cref="Writers"/>: a buffer that has held a request is never written to a socket.</summary>
+    internal PartBuffers MessageBuffers { get; } = new();
+
     internal SheetContents Contents { get; } = new(TimeProvider.System);
 
     internal PasswordWorkers Passwords { get; }

@@ -48,7 +48,7 @@ internal static class WebSocketEndpoint
         var cut = new CutOff(context);
         var outbox = new Outbox(direct.Stream, services.Writers, services.OutboxLimits, cut.Abort);
         var keepAlive = new KeepAlive(outbox, cut.Abort);
-        using var frames = new FrameReader(direct.Stream, direct.TakeReadAhead(), services.Settings.MaxMessageBytes, services.LargeMessages, outbox, keepAlive);
+        using var frames = new FrameReader(direct.Stream, direct.TakeReadAhead(), services.Settings.MaxMessageBytes, services.LargeMessages, services.MessageBuffers, outbox, keepAlive);
         var connection = new ClientConnection(services, new(frames), outbox, keepAlive, cut.Abort);
         cut.Connection = connection;
         services.Broadcaster.Remember(connection);

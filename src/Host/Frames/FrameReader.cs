@@ -34,7 +34,9 @@ internal sealed class FrameReader : IDisposable
     private const int LargestBlockBytes = 16 * 1024;
     private const int BlockGrowth = 4;
     private const int DirectReadBytes = 64 * 1024;
-    private const int KeptPartsBytes = 256 * 1024;
+
+    /// <summary>A larger buffer goes to the node's when its message is done with. Buffers double, so a message of more than half of this takes one from there.</summary>
+    private const int OwnPartsBytes = 16 * 1024;
 
     /// <summary>Reads for one message before somebody else has a turn on the thread.</summary>
     private const int MaxReadsAtOnce = 16;
@@ -44,6 +46,7 @@ internal sealed class FrameReader : IDisposable
     private readonly KeepAlive _keepAlive;
     private readonly int _maxMessageBytes;
     private readonly MessageLimit _limit;
+    private readonly PartBuffers _buffers;
     private ArrayBufferWriter<byte> _parts = new();
     private byte[] _block;
     private int _start;
@@ -63,11 +66,12 @@ internal sealed class FrameReader : IDisposable
     /// <param name="ahead">What was read of it already.</param>
     /// <param name="maxMessageBytes">Longer messages are not kept.</param>
     /// <param name="limit">For the large messages of all clients.</param>
+    /// <param name="buffers">In which all clients' longer messages are put together.</param>
     /// <param name="outbox">Where pongs go.</param>
     /// <param name="keepAlive">Is told of every sign of life.</param>
-    internal FrameReader(Stream stream, ReadOnlySpan<byte> ahead, int maxMessageBytes, MessageLimit limit, Outbox outbox, KeepAlive keepAlive)
+    internal FrameReader(Stream stream, ReadOnlySpan<byte> ahead, int maxMessageBytes, MessageLimit limit, PartBuffers buffers, Outbox outbox, KeepAlive keepAlive)
     {
-        (_stream, _outbox, _keepAlive, _maxMessageBytes, _limit) = (stream, outbox, keepAlive, maxMessageBytes, limit);
+        (_stream, _outbox, _keepAlive, _maxMessageBytes, _limit, _buffers) = (stream, outbox, keepAlive, maxMessageBytes, limit, buffers);
         _block = new byte[Math.Max(FirstBlockBytes, ahead.Length)];
         ahead.CopyTo(_block);
         _end = ahead.Length;
@@ -232,6 +236,10 @@ internal sealed class FrameReader : IDisposable
             received = Deliver(TakeWhole(header));
             return true;
         }
+        else if (_state == State.BetweenMessages && _frame.Length > OwnPartsBytes / 2)
+        {
+            _parts = _buffers.Get();
+        }
         _start += header;
         (_state, _left, _mask) = (State.InFrame, _frame.Length, _frame.Mask);
         return true;
@@ -325,8 +333,8 @@ internal sealed class FrameReader : IDisposable
     {
         if (_state != State.BetweenMessages)
             return;
-        (Message, _parts) = (default, new());
-        LeaveRoom();
+        Message = default;
+        ForgetParts();
     }
 
     /// <summary>Of the present message nothing is kept, nor of what is still to come.</summary>
@@ -338,10 +346,15 @@ internal sealed class FrameReader : IDisposable
 
     private void ForgetParts()
     {
-        if (_parts.Capacity > KeptPartsBytes)
+        if (_parts.Capacity > OwnPartsBytes)
+        {
+            _buffers.Return(_parts);
             _parts = new();
+        }
         else
+        {
             _parts.ResetWrittenCount();
+        }
         if (_room is not null)
             LeaveRoom();
     }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Net.WebSockets;
+using System.Runtime.InteropServices;
 using System.Text;
 using AdvoCache.Host.Connections;
 using AdvoCache.Host.Frames;
@@ -109,7 +110,7 @@ public sealed class FrameReaderTests
     {
         var outbox = new Outbox(Stream.Null, new OutboxWriters(), new(long.MaxValue), static () => { });
         var all = Enumerable.Range(0, 500).SelectMany(static at => Frame(Last | Text, $"message {at}")).ToArray();
-        var reader = new FrameReader(new ClientBytes(all[5000..], new(1)), all.AsSpan(0, 5000), int.MaxValue, Unlimited, outbox, new(outbox, static () => { }));
+        var reader = new FrameReader(new ClientBytes(all[5000..], new(1)), all.AsSpan(0, 5000), int.MaxValue, Unlimited, new(), outbox, new(outbox, static () => { }));
         for (var at = 0; at < 500; at++)
         {
             Assert.Equal(Received.Message, await reader.ReceiveAsync());
@@ -162,6 +163,59 @@ public sealed class FrameReaderTests
         Assert.Equal(Received.NoRoom, await waiting);
         Assert.Equal(Received.Message, await second.ReceiveAsync());
         Assert.Equal("behind", Encoding.UTF8.GetString(second.Message.Span));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Clients_that_send_long_messages_one_after_the_other_need_one_buffer(bool forgets)
+    {
+        var buffers = new PartBuffers();
+        var arrays = new HashSet<byte[]?>();
+        foreach (var letter in "abc")
+        {
+            var text = new string(letter, 30_000);
+            var (reader, _, _) = Reader(Frame(Last | Text, text), new(1), buffers: buffers);
+            Assert.Equal(Received.Message, await reader.ReceiveAsync());
+            Assert.Equal(text, Encoding.UTF8.GetString(reader.Message.Span));
+            Assert.True(MemoryMarshal.TryGetArray(reader.Message, out var bytes));
+            arrays.Add(bytes.Array);
+            if (forgets)
+                reader.Forget();
+            else
+                Assert.Equal(Received.Gone, await reader.ReceiveAsync());
+        }
+        Assert.Single(arrays);
+    }
+
+    /// <summary>Or one tenant's value would be stored for another. Each client's message is looked at after the others have read theirs.</summary>
+    [Fact]
+    public async Task A_message_is_its_clients_alone_until_the_next_is_asked_for()
+    {
+        const int Messages = 200;
+        const int MaxBytes = 80_000;
+        var random = new Random(1);
+        var buffers = new PartBuffers();
+        var clients = "abc".Select(letter =>
+        {
+            string[] texts = [.. Enumerable.Range(0, Messages).Select(_ => new string(letter, random.Next(random.Next(2) == 0 ? 20_000 : 100_000)))];
+            return (Texts: texts, Reader([.. texts.SelectMany(InFrames)], random, MaxBytes, buffers: buffers).Reader);
+        }).ToArray();
+
+        for (var message = 0; message < Messages; message++)
+        {
+            foreach (var (texts, reader) in clients)
+                Assert.Equal(texts[message].Length > MaxBytes ? Received.TooLarge : Received.Message, await reader.ReceiveAsync());
+            foreach (var (texts, reader) in clients.Where(client => client.Texts[message].Length <= MaxBytes))
+            {
+                Assert.Equal(texts[message], Encoding.UTF8.GetString(reader.Message.Span));
+                if (random.Next(2) == 0)
+                    reader.Forget();
+            }
+        }
+
+        byte[] InFrames(string text)
+            => random.Next(2 * text.Length) is var cut && cut < text.Length ? [.. Frame(Text, text[..cut]), .. Frame(Last | Continuation, text[cut..])] : Frame(Last | Text, text);
     }
 
     private static async Task AssertAgrees(byte[] sent, Random random, string what)
@@ -223,11 +277,12 @@ public sealed class FrameReaderTests
         }
     }
 
-    private static (FrameReader Reader, Outbox Outbox, ClientBytes Client) Reader(byte[] sent, Random random, int maxMessageBytes = int.MaxValue, MessageLimit? limit = null)
+    private static (FrameReader Reader, Outbox Outbox, ClientBytes Client) Reader(
+        byte[] sent, Random random, int maxMessageBytes = int.MaxValue, MessageLimit? limit = null, PartBuffers? buffers = null)
     {
         var client = new ClientBytes(sent, random);
         var outbox = new Outbox(client, new OutboxWriters(), new(long.MaxValue), static () => { });
-        return (new(client, [], maxMessageBytes, limit ?? Unlimited, outbox, new(outbox, static () => { })), outbox, client);
+        return (new(client, [], maxMessageBytes, limit ?? Unlimited, buffers ?? new(), outbox, new(outbox, static () => { })), outbox, client);
     }
 
     /// <param name="Messages">Their payloads.</param>
