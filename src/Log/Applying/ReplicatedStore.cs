@@ -140,6 +140,9 @@ internal sealed class ReplicatedStore : IEntryApplier, ICommandObserver
 
     internal Task WaitForEntryAsync(long entry, CancellationToken token) => _waiters.WaitAsync(entry, token);
 
+    public bool IsShort(ReadOnlyMemory<byte> payload, ref int budgetBytes)
+        => payload.IsEmpty || (!_snapshots.IsDueWith(payload.Length) && EntryReader.IsShort(payload, _store.Expiry.NextDue, ref budgetBytes));
+
     public bool TryApply(long index, long term, ReadOnlyMemory<byte> payload, bool here)
     {
         try
@@ -149,7 +152,7 @@ internal sealed class ReplicatedStore : IEntryApplier, ICommandObserver
                 Advance(index);
                 return true;
             }
-            if (here && (_snapshots.IsDueWith(payload.Length) || !EntryReader.IsShort(payload, _store.Expiry.NextDue) || !Gate.TryEnter()))
+            if (here && !Gate.TryEnter())
                 return false;
             if (!here)
                 Gate.Enter();

@@ -18,6 +18,10 @@ internal static class EntryReader
     /// <summary>Fewer commands have too little to wait for together.</summary>
     private const int LookAheadFrom = 4;
 
+    /// <summary>What a value has beyond this is only copied and summed up, and counts for an eighth (docs/adr/0065).</summary>
+    private const int SmallValueBytes = 128;
+    private const int CopiedBytesPerByte = 8;
+
     /// <summary>False: the bytes are no intact entry of a version and with commands that this build knows.</summary>
     internal static bool TryApply(ReadOnlyMemory<byte> entry, SheetStore store, ICommandObserver observer, out Moment stamp)
     {
@@ -65,10 +69,11 @@ internal static class EntryReader
         return body.AtEnd;
     }
 
-    /// <summary>Whether applying the entry ends nothing of its own accord and has only commands that take microseconds each.</summary>
+    /// <summary>Whether applying the entry ends nothing of its own accord and has only commands that take microseconds each, and not too many.</summary>
     /// <param name="entry">Its bytes. False if they cannot be read.</param>
     /// <param name="nextDue">When the next thing ends.</param>
-    internal static bool IsShort(ReadOnlyMemory<byte> entry, Moment nextDue)
+    /// <param name="budgetBytes">It may take as long as so many bytes of small commands do. What it takes is subtracted.</param>
+    internal static bool IsShort(ReadOnlyMemory<byte> entry, Moment nextDue, ref int budgetBytes)
     {
         if (entry.Length < EntryCodec.HeaderBytes)
             return false;
@@ -80,19 +85,28 @@ internal static class EntryReader
             reader.Fixed64();
             reader.Unsigned();
             var count = reader.Count();
-            if (!AreShort(reader.Bytes(), count))
+            if (!AreShort(reader.Bytes(), count, ref budgetBytes))
                 return false;
         }
         return !reader.Failed;
     }
 
-    private static bool AreShort(ReadOnlyMemory<byte> body, int count)
+    private static bool AreShort(ReadOnlyMemory<byte> body, int count, ref int budgetBytes)
     {
         var reader = new ByteReader(body);
         for (; count > 0; count--)
         {
+            var start = reader.Position;
             var tag = ReadHead(ref reader).Tag;
-            if (reader.Failed || !CommandTags.IsShort(tag) || !CommandTags.TrySkip(tag, ref reader))
+            if (!CommandTags.IsShort(tag))
+                return false;
+            var copied = 0;
+            if (tag == CommandTags.Of<Set>())
+                copied = Math.Max(0, Set.Read(ref reader).Value.Length - SmallValueBytes);
+            else if (!CommandTags.TrySkip(tag, ref reader))
+                return false;
+            budgetBytes -= reader.Position - start - copied + (copied / CopiedBytesPerByte);
+            if (reader.Failed || budgetBytes < 0)
                 return false;
         }
         return true;

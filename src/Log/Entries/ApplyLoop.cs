@@ -6,8 +6,11 @@ namespace AdvoCache.Log;
 /// </summary>
 internal sealed class ApplyLoop(IEntryApplier applier, Func<long, StoredEntry> entryAt, long applied)
 {
-    /// <summary>Applying so much takes less than waking another thread, or not much more.</summary>
-    private const int MaxBytesHere = 16 * 1024;
+    /// <summary>Applying so much of small commands takes less than waking another thread, or not much more.</summary>
+    internal const int BudgetBytes = 16 * 1024;
+
+    /// <summary>A longer entry is not even looked at: it might have to be read from its file.</summary>
+    internal const int MaxBytesHere = 128 * 1024;
 
     private readonly Lock _gate = new();
     private readonly IndexWaiters _waiters = new(TaskCreationOptions.None);
@@ -109,7 +112,7 @@ internal sealed class ApplyLoop(IEntryApplier applier, Func<long, StoredEntry> e
 
     private void Run(bool here)
     {
-        var bytesHere = 0;
+        var budget = BudgetBytes;
         while (true)
         {
             lock (_gate)
@@ -128,9 +131,7 @@ internal sealed class ApplyLoop(IEntryApplier applier, Func<long, StoredEntry> e
             try
             {
                 var index = _applied + 1;
-                var entry = entryAt(index);
-                bytesHere += (int)(entry.Length ?? 0);
-                if ((here && bytesHere > MaxBytesHere) || !applier.TryApply(index, entry.Term, entry.Payload, here))
+                if (!TryApply(index, here, ref budget))
                 {
                     ThreadPool.UnsafeQueueUserWorkItem(static loop => loop.Run(here: false), this, preferLocal: false);
                     return;
@@ -145,6 +146,16 @@ internal sealed class ApplyLoop(IEntryApplier applier, Func<long, StoredEntry> e
             }
             Tell();
         }
+    }
+
+    /// <summary>False: it is for a thread of the pool.</summary>
+    private bool TryApply(long index, bool here, ref int budget)
+    {
+        var entry = entryAt(index);
+        if (here && entry.Length > MaxBytesHere)
+            return false;
+        var payload = entry.Payload;
+        return (!here || applier.IsShort(payload, ref budget)) && applier.TryApply(index, entry.Term, payload, here);
     }
 
     /// <summary>By whoever is in the applier.</summary>

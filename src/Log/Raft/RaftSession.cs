@@ -219,7 +219,8 @@ internal sealed class RaftSession : IDisposable
             _toldAt = Stopwatch.GetTimestamp();
         _told = committed;
         _connection.Send(RaftMessage.End(_frame));
-        if (_frame.Capacity > 2 * MaxMessageBytes)
+        // Not by its capacity: that doubles, and gets so far with usual messages.
+        if (_frame.WrittenCount > 2 * MaxMessageBytes)
             _frame = new(FrameBytes);
         return true;
     }

@@ -12,8 +12,8 @@ internal sealed class SubmissionQueue
     internal const int MaxPending = 256 * 1024;
     internal const long MaxPendingBytes = 256L * 1024 * 1024;
 
-    /// <summary>More than this is copied by another thread than the socket's.</summary>
-    internal const int MaxBytesHere = 16 * 1024;
+    /// <summary>More than this is copied by another thread than the socket's, which copies as much for many small commands.</summary>
+    internal const int MaxBytesHere = Parcel.MaxBytes;
 
     private const int MaxSpares = 16;
 

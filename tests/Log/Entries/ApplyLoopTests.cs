@@ -9,7 +9,7 @@ public sealed class ApplyLoopTests
     private readonly Applier _applier = new();
     private readonly ApplyLoop _loop;
 
-    public ApplyLoopTests() => _loop = new(_applier, static index => new(term: 1, new byte[index % 7]), applied: 0);
+    public ApplyLoopTests() => _loop = new(_applier, index => new(term: 1, new byte[_applier.LengthOf(index)]), applied: 0);
 
     [Fact]
     public void Little_is_applied_on_the_thread_that_commits_it()
@@ -21,22 +21,24 @@ public sealed class ApplyLoopTests
     }
 
     [Fact]
-    public async Task What_takes_long_is_applied_on_another()
+    public async Task What_would_have_to_wait_is_applied_on_another()
     {
         _applier.RefusesHere = index => index == 2;
-        var threads = await Task.Factory.StartNew(
-            () =>
-            {
-                Commit(3);
-                return Environment.CurrentManagedThreadId;
-            },
-            CancellationToken.None,
-            TaskCreationOptions.LongRunning,
-            TaskScheduler.Default);
-        await _loop.WaitAsync(3, CancellationToken.None);
-        Assert.Equal([1, 2, 3], _applier.Applied);
-        Assert.Equal(threads, _applier.Threads[0]);
-        Assert.NotEqual(threads, _applier.Threads[1]);
+        Assert.Equal(1, await AppliedHereAsync(3));
+    }
+
+    [Fact]
+    public async Task What_is_beyond_the_budget_is_applied_on_another()
+    {
+        _applier.CostBytes = ApplyLoop.BudgetBytes / 2;
+        Assert.Equal(2, await AppliedHereAsync(3));
+    }
+
+    [Fact]
+    public async Task A_long_entry_is_applied_on_another()
+    {
+        _applier.LengthOf = static index => ApplyLoop.MaxBytesHere + index - 1;
+        Assert.Equal(1, await AppliedHereAsync(3));
     }
 
     [Fact]
@@ -107,6 +109,23 @@ public sealed class ApplyLoopTests
         Assert.Equal([1, 5], _applier.Applied);
     }
 
+    /// <summary>Commits so many entries on a thread that is none of the pool; answers how many of them that thread applied.</summary>
+    private async Task<int> AppliedHereAsync(int entries)
+    {
+        var committer = await Task.Factory.StartNew(
+            () =>
+            {
+                Commit(entries);
+                return Environment.CurrentManagedThreadId;
+            },
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default);
+        await _loop.WaitAsync(entries, CancellationToken.None);
+        Assert.Equal(Enumerable.Range(1, entries).Select(static index => (long)index), _applier.Applied);
+        return _applier.Threads.TakeWhile(thread => thread == committer).Count();
+    }
+
     private void Commit(long index)
     {
         Assert.True(_loop.TryCommit(index));
@@ -125,7 +144,13 @@ public sealed class ApplyLoopTests
 
         internal Action<long> Holds { get; set; } = static _ => { };
 
+        internal Func<long, long> LengthOf { get; set; } = static index => index % 7;
+
+        internal int CostBytes { get; set; }
+
         public ISnapshot? Snapshot => null;
+
+        public bool IsShort(ReadOnlyMemory<byte> payload, ref int budgetBytes) => (budgetBytes -= CostBytes) >= 0;
 
         public bool TryApply(long index, long term, ReadOnlyMemory<byte> payload, bool here)
         {
@@ -134,7 +159,7 @@ public sealed class ApplyLoopTests
             if (Fails(index))
                 throw new InvalidDataException();
             Holds(index);
-            Assert.Equal(index % 7, payload.Length);
+            Assert.Equal(LengthOf(index), payload.Length);
             Applied.Add(index);
             Threads.Add(Environment.CurrentManagedThreadId);
             return true;

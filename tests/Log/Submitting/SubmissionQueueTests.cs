@@ -29,6 +29,7 @@ public sealed class SubmissionQueueTests
 
     [Theory]
     [InlineData(100, true)]
+    [InlineData(32 * 1024, true)]
     [InlineData(SubmissionQueue.MaxBytesHere, false)]
     public async Task A_lone_request_is_taken_on_where_it_was_read_if_it_is_small(int valueBytes, bool isTakenHere)
     {
