@@ -53,6 +53,8 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
         {
             // Also when a system has failed: what was measured until then may have taken half an hour.
             Console.WriteLine(_results.FiguresTable());
+            Console.WriteLine(StallsTable.LogsOf(_results.Samples));
+            Console.WriteLine(StallsTable.Of(_results.Samples));
             Console.WriteLine(TargetsTable.Of(_results));
             if (parsed.GetValue(options.Output) is { } output && !_results.IsEmpty)
                 await File.WriteAllTextAsync(output, _results.ToMarkdown($"{Rounds} rounds of {parsed.GetValue(options.Seconds)} s each, in turn"));

@@ -16,6 +16,8 @@ internal sealed class Results
 
     internal bool IsEmpty => _samples.Count == 0 && _figures.Count == 0;
 
+    internal IReadOnlyList<Sample> Samples => _samples;
+
     internal IEnumerable<Sample> Medians => _samples
         .GroupBy(static sample => (sample.Work, sample.Target))
         .Select(static group => Sample.Median([.. group]));
@@ -74,7 +76,7 @@ internal sealed class Results
             text.Append(targets).Append('\n');
         foreach (var work in _samples.Select(static sample => sample.Work).Distinct())
             text.Append(Table(work)).Append('\n');
-        text.Append(FiguresTable());
+        text.Append(FiguresTable()).Append('\n').Append(StallsTable.Of(_samples));
         return text.ToString().TrimEnd() + "\n";
     }
 }

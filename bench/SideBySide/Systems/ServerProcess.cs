@@ -8,6 +8,7 @@ internal sealed class ServerProcess : IDisposable
     private readonly Process _process;
     private readonly Lock _gate = new();
     private readonly StreamWriter _output;
+    private List<string> _printed = [];
     private bool _isDisposed;
 
     internal ServerProcess(string name, string program, IEnumerable<string> arguments, string directory, IReadOnlyDictionary<string, string>? environment = null)
@@ -35,6 +36,13 @@ internal sealed class ServerProcess : IDisposable
     internal int Id => _process.Id;
 
     internal bool IsRunning => !_process.HasExited;
+
+    /// <summary>The lines since this was asked last.</summary>
+    internal List<string> TakePrinted()
+    {
+        lock (_gate)
+            return Interlocked.Exchange(ref _printed, []);
+    }
 
     /// <summary>Lets it end in order, for at most twenty seconds.</summary>
     internal void Stop()
@@ -69,8 +77,10 @@ internal sealed class ServerProcess : IDisposable
     {
         lock (_gate)
         {
-            if (line is not null && !_isDisposed)
-                _output.WriteLine(line);
+            if (line is null || _isDisposed)
+                return;
+            _output.WriteLine(line);
+            _printed.Add(line);
         }
     }
 }

@@ -13,7 +13,7 @@ internal abstract class Target(string name, string scratch) : IAsyncDisposable
 
     internal string Name { get; } = name;
 
-    internal IReadOnlyList<ServerProcess> Processes => Servers;
+    internal virtual IReadOnlyList<ServerProcess> Processes => Servers;
 
     protected List<ServerProcess> Servers { get; } = [];
 
@@ -46,7 +46,10 @@ internal abstract class Target(string name, string scratch) : IAsyncDisposable
     /// <summary>Of the server that has most.</summary>
     internal double ResidentMegabytes => Servers.Max(static server => ProcessorTime.ResidentMegabytes(server.Id));
 
-    internal virtual double ProcessorSeconds => ProcessorTime.Of(Servers.Where(static server => server.IsRunning).Select(static server => server.Id));
+    internal double ProcessorSeconds => ProcessorTime.Of(Processes.Where(static server => server.IsRunning).Select(static server => server.Id));
+
+    /// <summary>What its servers have printed since this was asked last.</summary>
+    internal string[] TakePrinted() => [.. Processes.SelectMany(static server => server.TakePrinted().Select(line => $"{server.Name}: {line}"))];
 
     public virtual ValueTask DisposeAsync()
     {

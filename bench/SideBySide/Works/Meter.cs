@@ -20,6 +20,8 @@ internal sealed class Meter(TimeSpan warmUp, TimeSpan counted)
 
     internal Sample Measure(string work, Target target, LoadRun run, ILoad load, Latencies latencies)
     {
+        _ = target.TakePrinted();
+        using var hiccups = new HiccupMeter();
         run.Run(load, warmUp);
         var (servers, generator) = (target.ProcessorSeconds, ProcessorTime.OfThisProcess);
         latencies.Start();
@@ -35,7 +37,10 @@ internal sealed class Meter(TimeSpan warmUp, TimeSpan counted)
             latencies.Percentile(99),
             servers * 1e6 / latencies.Count,
             generator / latencies.Counted.TotalSeconds,
-            latencies.Failures);
+            latencies.Failures)
+        {
+            Stall = Stall.In(latencies, hiccups.Stop(), target.TakePrinted()),
+        };
     }
 
     /// <summary>Sets every key once.</summary>

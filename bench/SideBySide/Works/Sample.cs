@@ -12,6 +12,8 @@ namespace AdvoCache.Bench.Works;
 internal sealed record Sample(
     string Work, string Target, double PerSecond, double P50, double P99, double ServerMicroseconds, double GeneratorShare, long Failures)
 {
+    internal Stall? Stall { get; init; }
+
     /// <summary>The middle of several, each figure by itself.</summary>
     internal static Sample Median(IReadOnlyCollection<Sample> samples) => new(
         samples.First().Work,
