@@ -43,7 +43,7 @@ public class ReplyBenchmarks
     {
         if (!_filled.Store.TryFindLive(_filled.Sheet, _filled.NextKey(), out var entry))
             throw new InvalidOperationException("A key is missing.");
-        _touched.Add(new(_filled.Sheet.Number, entry.Slot));
+        _touched.Add(_filled.Sheet.Number, entry.Slot);
         return WriteGet(entry.Key, entry.Value, entry.Version.Value);
     }
 

@@ -3,13 +3,16 @@ using System.Runtime.CompilerServices;
 namespace AdvoCache.Core;
 
 /// <summary>
-/// Brings into the processor's cache what the next sets will touch. A set goes from bucket to slot to record and waits for memory at each step; here a step is taken
+/// Brings into the processor's cache what the next sets or gets will touch. Each goes from bucket to slot to record and waits for memory at each step; here a step is taken
 /// for all of them before the next, so that they wait together (group prefetching: Chen, Ailamaki, Gibbons and Mowry, ICDE 2004). Invariant: it changes nothing.
 /// </summary>
 public ref struct Lookahead(SheetStore store)
 {
     /// <summary>How many keys it takes.</summary>
     public const int MaxKeys = 64;
+
+    /// <summary>Fewer have too little to wait for together.</summary>
+    public const int MinKeys = 4;
 
     /// <summary>Few keys lie deeper in their bucket.</summary>
     private const int BucketSteps = 3;
@@ -18,11 +21,14 @@ public ref struct Lookahead(SheetStore store)
     private int _count;
 
     /// <summary>A key that the session is about to set.</summary>
-    public void Add(SessionId by, scoped ReadOnlySpan<byte> key)
+    public void AddSet(SessionId by, scoped ReadOnlySpan<byte> key)
     {
         if (store.TryFindSession(by, out var session))
             _searches[_count++] = new() { By = session, Hash = KeyTable.HashOf(key) };
     }
+
+    /// <summary>A key of the sheet that is about to be read.</summary>
+    public void AddGet(Sheet sheet, scoped ReadOnlySpan<byte> key) => _searches[_count++] = new() { Entries = sheet.Entries, Hash = KeyTable.HashOf(key) };
 
     /// <summary>Answers a sum that means nothing: without it the compiler could leave the reads out.</summary>
     /// <remarks>The loops are short on purpose. A processor looks a few hundred instructions ahead, and only the reads among those wait together (docs/adr/0060).</remarks>
@@ -32,7 +38,7 @@ public ref struct Lookahead(SheetStore store)
         var searches = _searches[.._count];
         var sum = 0;
         foreach (ref var search in searches)
-            search.Entries = search.By.Sheet.Entries;
+            search.Entries = search.By?.Sheet.Entries ?? search.Entries;
         foreach (ref var search in searches)
             search.Slot = search.Entries.FirstInBucket(search.Hash);
         for (var step = 0; step < BucketSteps; step++)
@@ -49,7 +55,8 @@ public ref struct Lookahead(SheetStore store)
 
     private struct Search
     {
-        internal Session By;
+        /// <summary>Who sets it; none for a get.</summary>
+        internal Session? By;
         internal LruMap Entries;
         internal int Hash;
         internal int Slot;
@@ -67,12 +74,13 @@ public ref struct Lookahead(SheetStore store)
             Slot += (slot.NextInBucket - Slot) * (slot.Hash == Hash ? 0 : 1);
         }
 
-        /// <summary>The end of the value, and the slots that are linked anew; in the queue of ends they are mostly the same.</summary>
+        /// <summary>The end of the value, and the slots that a set links anew; in the queue of ends they are mostly the same.</summary>
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
         internal readonly int ReadAround()
         {
             ref readonly var slot = ref Entries[Slot];
-            return (Entries.ContentIn(Slot).Value is [.., var last] ? last : 0) + ReadLinks(slot.Hotter) + ReadLinks(slot.Colder) + ReadLinks(Entries.HottestSlot);
+            var end = Entries.ContentIn(Slot).Value is [.., var last] ? last : 0;
+            return By is null ? end : end + ReadLinks(slot.Hotter) + ReadLinks(slot.Colder) + ReadLinks(Entries.HottestSlot);
         }
 
         [MethodImpl(MethodImplOptions.AggressiveInlining)]

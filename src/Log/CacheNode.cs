@@ -188,8 +188,8 @@ public sealed partial class CacheNode : IAsyncDisposable
             return read(_store.Store, argument);
     }
 
-    /// <summary>Notes that an entry was read, for the LRU order of all nodes.</summary>
-    public void Touch(TouchedEntry touched) => _touched.Add(touched);
+    /// <summary>Notes that entries of a sheet were read, in this order, for the LRU order of all nodes. <see cref="Entry.NoSlot"/> is passed over.</summary>
+    public void Touch(SheetNumber sheet, params ReadOnlySpan<int> slots) => _touched.Add(sheet, slots);
 
     /// <summary>How often the served end of a node link is to send a ping.</summary>
     public static TimeSpan LinkKeepAliveInterval => LinkSocket.KeepAliveInterval;

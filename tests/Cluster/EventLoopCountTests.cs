@@ -30,4 +30,26 @@ public sealed class EventLoopCountTests
 
         await cluster.WaitForEqualDigests();
     }
+
+    /// <summary>A single loop answers all gets of a confirmation in a row, and writes to several clients at once. It takes only some of the replies for that: the long ones go their own way.</summary>
+    [Fact]
+    public async Task Tenants_that_each_wait_for_their_get_have_their_own_answers()
+    {
+        const int Tenants = 60;
+        await using var cluster = await TestCluster.Start(3, NodeSettings.With(("ADVO_EVENT_LOOPS", "1")));
+        var tenants = await Task.WhenAll(Enumerable.Range(0, Tenants).Select(async number =>
+        {
+            var client = await TestClient.Open(cluster.Nodes[number % 3], $"sheet{number}", "password");
+            var value = $"{number}".PadRight(number % 7 == 0 ? 5_000 : number, '.');
+            Assert.True((await client.Set("k", value)).Succeeded());
+            return (Client: client, Value: value);
+        }));
+
+        // In steps: a reply that stayed behind would not be taken along by later ones.
+        for (var step = 0; step < 100; step++)
+            await Task.WhenAll(tenants.Select(static async tenant => Assert.Equal(tenant.Value, (await tenant.Client.Get("k")).Text("value"))));
+
+        foreach (var (client, _) in tenants)
+            await client.DisposeAsync();
+    }
 }

@@ -25,7 +25,12 @@ public sealed class LookaheadTests
         {
             var ahead = new Lookahead(scene.Store);
             foreach (var key in group)
-                ahead.Add(key == 70 ? Dee : Ann, $"k{key}".Utf8());
+            {
+                if (key % 5 == 1)
+                    ahead.AddGet(scene.Sheet, $"k{key}".Utf8());
+                else
+                    ahead.AddSet(key == 70 ? Dee : Ann, $"k{key}".Utf8());
+            }
             ahead.Read();
         }
 

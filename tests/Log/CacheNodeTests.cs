@@ -111,8 +111,9 @@ public sealed class CacheNodeTests : IDisposable
         await using var one = await OneNode.StartAsync(_folder.Path, capacity: 2);
         await one.Set("a", "1");
         await one.Set("b", "1");
-        one.Node.Touch(one.Node.Read(0, static (store, _) =>
-            store.TryFindSheet("team"u8, out var sheet) && sheet.Entries.TryFind("a"u8, out var entry) ? new TouchedEntry(sheet.Number, entry.Slot) : default));
+        var read = one.Node.Read(0, static (store, _) =>
+            store.TryFindSheet("team"u8, out var sheet) && sheet.Entries.TryFind("a"u8, out var entry) ? new TouchedEntry(sheet.Number, entry.Slot) : default);
+        one.Node.Touch(read.Sheet, read.Slot);
         await Eventually.Until("the touch was applied", () => one.Content()[0].StartsWith("a=", StringComparison.Ordinal));
         await one.Set("c", "1");
         Assert.Null(one.Value("b"));

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace AdvoCache.Core;
 
 /// <summary>
@@ -9,13 +11,16 @@ public readonly record struct Touch(ReadOnlyMemory<byte> Touched) : ICommand<Tou
     public Reply Apply(SheetStore store, SessionId by)
     {
         var reader = new ByteReader(Touched);
-        while (!reader.AtEnd)
+        var group = default(Group);
+        while (!reader.AtEnd && !reader.Failed)
         {
-            var touched = TouchedEntry.Read(ref reader);
-            if (reader.Failed)
-                break;
-            if (store.TryFindSheet(touched.Sheet, out var sheet) && sheet.Entries.TryFind(touched.Slot, out var entry))
-                sheet.Entries.Heat(entry);
+            var touches = group[..Take(ref reader, store, group)];
+            _ = ReadAhead(touches);
+            foreach (var (entries, slot) in touches)
+            {
+                if (entries.TryFind(slot, out var entry))
+                    entries.Heat(entry);
+            }
         }
         return new(Refusal.None, store.CommandIndex);
     }
@@ -23,6 +28,37 @@ public readonly record struct Touch(ReadOnlyMemory<byte> Touched) : ICommand<Tou
     public void Write(ref ByteWriter writer) => writer.Bytes(Touched.Span);
 
     public static Touch Read(ref ByteReader reader) => new(reader.Bytes());
+
+    /// <summary>Fills the room with the next touches, but for those of unknown sheets and slots; answers how many it has.</summary>
+    private static int Take(ref ByteReader reader, SheetStore store, scoped Span<(LruMap, int)> room)
+    {
+        var count = 0;
+        while (count < room.Length && !reader.AtEnd)
+        {
+            var touched = TouchedEntry.Read(ref reader);
+            if (reader.Failed)
+                break;
+            if (store.TryFindSheet(touched.Sheet, out var sheet) && touched.Slot < sheet.Entries.SlotCount)
+                room[count++] = (sheet.Entries, touched.Slot);
+        }
+        return count;
+    }
+
+    /// <summary>Their slots wait for memory together, as in <see cref="Lookahead"/>. Without the sum the compiler could leave the reads out.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static long ReadAhead(ReadOnlySpan<(LruMap Entries, int Slot)> touches)
+    {
+        var sum = 0L;
+        foreach (var (entries, slot) in touches)
+            sum += entries[slot].Version.Value + entries[slot].Colder;
+        return sum;
+    }
+
+    [InlineArray(Lookahead.MaxKeys)]
+    private struct Group
+    {
+        private (LruMap, int) _first;
+    }
 }
 
 /// <summary>The compact id of an entry that was read: its sheet and its slot there.</summary>

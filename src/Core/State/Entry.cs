@@ -6,6 +6,9 @@ namespace AdvoCache.Core;
 /// </summary>
 public readonly struct Entry
 {
+    /// <summary>Stands for the <see cref="Slot"/> of a key that is not there.</summary>
+    public const int NoSlot = EntrySlot.None;
+
     private readonly LruMap _entries;
 
     internal Entry(LruMap entries, int slot)

@@ -53,15 +53,32 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
     {
         if (!TryFindSheet(store, connection, out var sheet))
             return false;
-        for (var i = 0; i < batch.Count; i++)
-        {
-            if (batch[i].Action == RequestAction.Get && sheet.Entries.TryFind(batch.Key(i), out var entry))
-                node.Touch(new(sheet.Number, entry.Slot));
-        }
+        Span<int> room = stackalloc int[Lookahead.MaxKeys];
+        for (var first = 0; first < batch.Count; first += room.Length)
+            node.Touch(sheet.Number, FindSlots(store, sheet, batch, first, room));
         return true;
     }
 
-    /// <summary>Answers in order until something due must be ended first or the outbox is full; tells the first read left and which it was.</summary>
+    /// <summary>The slots of the next reads, as many as there is room for. They are found together, so that they wait for memory together.</summary>
+    private static Span<int> FindSlots(SheetStore store, Sheet sheet, ReadBatch batch, int first, Span<int> room)
+    {
+        var slots = room[..Math.Min(room.Length, batch.Count - first)];
+        if (slots.Length >= Lookahead.MinKeys)
+            LookAhead(store, sheet, batch, first, first + slots.Length);
+        for (var i = 0; i < slots.Length; i++)
+            slots[i] = batch[first + i].Action == RequestAction.Get && store.TryFindLive(sheet, batch.Key(first + i), out var entry) ? entry.Slot : Entry.NoSlot;
+        return slots;
+    }
+
+    private static void LookAhead(SheetStore store, Sheet sheet, ReadBatch batch, int first, int end)
+    {
+        var ahead = new Lookahead(store);
+        for (var read = first; read < end; read++)
+            ahead.AddGet(sheet, batch.Key(read));
+        _ = ahead.Read();
+    }
+
+    /// <summary>Answers the next few in order, until something due must be ended first or the outbox is full; tells the first read left and which it was.</summary>
     private (int Next, bool IsDue) AnswerFrom(SheetStore store, in Work work)
     {
         var (connection, batch) = (work.Connection, work.Batch);
@@ -72,7 +89,10 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
         }
         var use = uses.Of(sheet.Number);
         var next = work.Next;
-        for (; next < batch.Count && connection.Outbox.HasRoom; next++)
+        var slots = FindSlots(store, sheet, batch, next, stackalloc int[Lookahead.MaxKeys]);
+        if (!batch.IsTouched)
+            node.Touch(sheet.Number, slots);
+        for (; next < work.Next + slots.Length && connection.Outbox.HasRoom; next++)
         {
             if (batch[next].Action == RequestAction.Dump)
             {
@@ -82,7 +102,7 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
                 connection.Outbox.Deferred(new DumpMessage(content, store.Index, batch.Id(next).ToArray()), content.Bytes);
                 connection.Services.Broadcaster.ToldIndex(connection);
             }
-            else if (!TryAnswerGet(store, sheet, use, next, work))
+            else if (!TryAnswerGet(store, sheet, use, next, slots[next - work.Next], work))
             {
                 return (next, true);
             }
@@ -90,10 +110,10 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
         return (next, false);
     }
 
-    private bool TryAnswerGet(SheetStore store, Sheet sheet, SheetUse use, int read, in Work work)
+    private static bool TryAnswerGet(SheetStore store, Sheet sheet, SheetUse use, int read, int slot, in Work work)
     {
         var (connection, batch) = (work.Connection, work.Batch);
-        if (!store.TryFindLive(sheet, batch.Key(read), out var entry))
+        if (!sheet.Entries.TryFind(slot, out var entry))
         {
             use.Misses++;
             connection.Answer(new() { Id = batch.Id(read), Error = "key not found"u8, Code = ErrorCode.NotFound, Index = store.Index.Value });
@@ -113,8 +133,6 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
             HasVersion = true,
             TtlMs = batch[read].WithTtl ? entry.ExpiresAt.Milliseconds - work.Now.Milliseconds : 0,
         });
-        if (!batch.IsTouched)
-            node.Touch(new(sheet.Number, entry.Slot));
         return true;
     }
 

@@ -31,7 +31,7 @@ internal static class Touches
             {
                 if (!store.TryFindLive(sheet, key.Span, out var entry))
                     continue;
-                connection.Node.Touch(new(sheet.Number, entry.Slot));
+                connection.Node.Touch(sheet.Number, entry.Slot);
                 known++;
             }
         }

@@ -238,12 +238,12 @@ internal sealed class ClientConnection
     }
 
     /// <summary>Queues a read; it is carried out with others as soon as nothing more is at hand.</summary>
-    internal async ValueTask ReadAsync(RequestAction action)
+    internal ValueTask ReadAsync(RequestAction action)
     {
-        await WritesDoneAsync();
+        if (!_writes.IsEmpty)
+            return ReadBehindWritesAsync(action);
         _reads.Add(action, _request, IsConfirmedByWrite);
-        if (_reads.IsFull)
-            await FlushReadsAsync();
+        return _reads.IsFull ? FlushReadsAsync() : ValueTask.CompletedTask;
     }
 
     /// <summary>Has a request answered from this node's state as it is, behind everything asked before.</summary>
@@ -278,6 +278,12 @@ internal sealed class ClientConnection
     {
         await FlushReadsAsync();
         await WriteAsync(command, action, key);
+    }
+
+    private async ValueTask ReadBehindWritesAsync(RequestAction action)
+    {
+        await WritesDoneAsync();
+        await ReadAsync(action);
     }
 
     /// <summary>Hands a command to the log; no read may wait before it. False: it is to be refused.</summary>
@@ -408,7 +414,7 @@ internal sealed class ClientConnection
     {
         await _services.Reads.AnswerAsync(this, _reads, isConfirmed);
         _reads.Clear();
-        _outbox.FlushHere();
+        ReadReplies.OfThisThread.Flush(_outbox);
     }
 
     private ValueTask WritesDoneAsync()

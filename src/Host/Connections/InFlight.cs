@@ -8,6 +8,8 @@ internal sealed class InFlight
     private int _threshold;
     private int _count;
 
+    internal bool IsEmpty => Volatile.Read(ref _count) == 0;
+
     internal void Enter() => Interlocked.Increment(ref _count);
 
     internal void Exit()

@@ -212,13 +212,6 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
             FlushUnderLock();
     }
 
-    /// <summary>The same on the calling thread, if it is little: for whoever would only wake another thread for it.</summary>
-    internal void FlushHere()
-    {
-        if (TryBeginHere())
-            Write();
-    }
-
     /// <summary>True: it is little, and the caller is to <see cref="Write"/> it, soon. False: it is sent without the caller, or there is nothing to send.</summary>
     internal bool TryBeginHere()
     {

@@ -13,6 +13,9 @@ internal sealed class WriteGroup(int atOnce = GroupSend.MaxSends, Action? before
     private readonly List<Outbox> _outboxes = [];
     private readonly Send[] _sends = new Send[atOnce];
 
+    /// <summary>How many wait to be written.</summary>
+    internal int Count => _outboxes.Count;
+
     /// <summary>Takes on what waits in the outbox, if it is little; otherwise that is flushed. <see cref="Write"/> is to follow soon.</summary>
     internal void Add(Outbox outbox)
     {

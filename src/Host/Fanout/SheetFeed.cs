@@ -77,6 +77,8 @@ internal sealed class SheetFeed
     /// <summary>Queues what the outbox has not got yet.</summary>
     internal void GiveTo(Outbox outbox)
     {
+        if (Volatile.Read(ref _waiting) == 0)
+            return;
         lock (_gate)
         {
             // It may have left meanwhile.
@@ -132,7 +134,8 @@ internal sealed class SheetFeed
             Give(subscriber);
             subscriber.TakenOfFeed = 0;
         }
-        _waiting = 0;
+        // Behind the last of them: who sees this takes no lock.
+        Volatile.Write(ref _waiting, 0);
         if (_frames.Length > 0)
             ArrayPool<byte>.Shared.Return(_frames);
         _frames = [];

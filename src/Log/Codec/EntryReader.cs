@@ -15,9 +15,6 @@ internal interface ICommandObserver
 /// <summary>Applies the bytes of one entry to a store. It never throws for any bytes.</summary>
 internal static class EntryReader
 {
-    /// <summary>Fewer commands have too little to wait for together.</summary>
-    private const int LookAheadFrom = 4;
-
     /// <summary>What a value has beyond this is only copied and summed up, and counts for an eighth (docs/adr/0065).</summary>
     private const int SmallValueBytes = 128;
     private const int CopiedBytesPerByte = 8;
@@ -118,7 +115,7 @@ internal static class EntryReader
         var reader = new ByteReader(body);
         for (var done = 0; done < count; done++)
         {
-            if (done % Lookahead.MaxKeys == 0 && count - done >= LookAheadFrom)
+            if (done % Lookahead.MaxKeys == 0 && count - done >= Lookahead.MinKeys)
                 LookAhead(reader, Math.Min(count - done, Lookahead.MaxKeys), run, store);
             var (requestStep, tag, session) = ReadHead(ref reader);
             request += requestStep;
@@ -138,7 +135,7 @@ internal static class EntryReader
         {
             var (_, tag, session) = ReadHead(ref reader);
             if (tag == CommandTags.Of<Set>())
-                ahead.Add(new(run, session), Set.Read(ref reader).Key.Span);
+                ahead.AddSet(new(run, session), Set.Read(ref reader).Key.Span);
             else if (!CommandTags.TrySkip(tag, ref reader))
                 break;
         }

@@ -22,10 +22,14 @@ internal sealed class EventLoop : IDisposable
     private readonly Epoll _epoll = new();
     private readonly Spinner _spinner = new();
     private readonly Queue<(Action<object> Work, object State)> _later = new();
+    private readonly List<Action> _putOff = [];
     private volatile IWatcher?[] _byDescriptor = [];
     private volatile ITurnTaker[] _turnTakers = [];
     private volatile bool _isDisposed;
     private long _busyTicks;
+
+    /// <summary>Of what was left for later, how much follows in a row behind what is being done.</summary>
+    private int _following;
 
     internal EventLoop(string name) => new Thread(Run) { IsBackground = true, Name = name }.UnsafeStart();
 
@@ -45,6 +49,16 @@ internal sealed class EventLoop : IDisposable
             loop._later.Enqueue((work, state));
         else
             ThreadPool.UnsafeQueueUserWorkItem(work, state, preferLocal: false);
+    }
+
+    /// <summary>See <see cref="EventLoops.TryPutOff"/>. On the loop's thread.</summary>
+    internal bool TryPutOff(Action work)
+    {
+        if (_following == 0)
+            return false;
+        if (!_putOff.Contains(work))
+            _putOff.Add(work);
+        return true;
     }
 
     /// <summary>Watches a socket until it is closed; <see cref="Forget"/> is to follow then, with the descriptor that this gives.</summary>
@@ -147,12 +161,16 @@ internal sealed class EventLoop : IDisposable
     private void DoWhatWasLeft()
     {
         var began = Stopwatch.GetTimestamp();
-        for (var left = _later.Count; left > 0; left--)
+        for (_following = _later.Count; _following > 0;)
         {
             var (work, state) = _later.Dequeue();
+            _following--;
             work(state);
             if (Stopwatch.GetElapsedTime(began) >= TurnsEvery)
-                return;
+                _following = 0;
         }
+        foreach (var work in _putOff)
+            work();
+        _putOff.Clear();
     }
 }

@@ -25,6 +25,12 @@ public sealed class EventLoops : IDisposable
 
     internal EventLoop? ForRaft { get; }
 
+    /// <summary>
+    /// For who is one of several things that a loop does in a row: has the work done behind them, before the loop turns to its sockets, and once however many of them ask for it.
+    /// False, and nothing is done: the caller is the last of them, or none.
+    /// </summary>
+    public static bool TryPutOff(Action work) => EventLoop.Current?.TryPutOff(work) == true;
+
     /// <summary>The stream of a connected socket, which it closes in the end. One read and one write at a time, both asynchronous.</summary>
     /// <exception cref="IOException">The system watches no more sockets.</exception>
     public Stream StreamOf(Socket socket) => _forClients.Length == 0

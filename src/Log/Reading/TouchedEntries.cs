@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using AdvoCache.Core;
 
 namespace AdvoCache.Log;
@@ -10,6 +11,9 @@ namespace AdvoCache.Log;
 internal sealed class TouchedEntries
 {
     internal const int MaxEntries = 32 * 1024;
+
+    /// <summary>To clear a dictionary wipes as many buckets as it has ever needed, about so many in the time that one removal takes.</summary>
+    private const int ClearedPerRemoval = 64;
 
     private static readonly TouchedEntry Superseded = new(default, -1);
 
@@ -27,10 +31,17 @@ internal sealed class TouchedEntries
         }
     }
 
-    internal void Add(TouchedEntry touched)
+    /// <summary>See <see cref="CacheNode.Touch"/>.</summary>
+    internal void Add(SheetNumber sheet, params ReadOnlySpan<int> slots)
     {
         lock (_gate)
-            AddUnderLock(touched);
+        {
+            foreach (var slot in slots)
+            {
+                if (slot != Entry.NoSlot)
+                    AddUnderLock(new(sheet, slot));
+            }
+        }
     }
 
     /// <summary>Takes the touches that another node drained.</summary>
@@ -62,29 +73,39 @@ internal sealed class TouchedEntries
                 if (touched != Superseded)
                     touched.Write(ref writer);
             }
-            _places.Clear();
-            _order.Clear();
-            _oldest = 0;
+            ForgetAll();
             return true;
         }
     }
 
     private void AddUnderLock(TouchedEntry touched)
     {
-        if (_places.TryGetValue(touched, out var place))
-        {
-            if (place == _order.Count - 1)
-                return;
+        ref var place = ref CollectionsMarshal.GetValueRefOrAddDefault(_places, touched, out var isKnown);
+        if (isKnown && place == _order.Count - 1)
+            return;
+        if (isKnown)
             _order[place] = Superseded;
-        }
-        else if (_places.Count >= MaxEntries)
-        {
-            ForgetOldest();
-        }
-        _places[touched] = _order.Count;
+        place = _order.Count;
         _order.Add(touched);
+        if (_places.Count > MaxEntries)
+            ForgetOldest();
         if (_order.Count > 2 * MaxEntries)
             Compact();
+    }
+
+    private void ForgetAll()
+    {
+        if (_order.Count * ClearedPerRemoval < _places.Capacity)
+        {
+            foreach (var touched in _order)
+                _places.Remove(touched);
+        }
+        else
+        {
+            _places.Clear();
+        }
+        _order.Clear();
+        _oldest = 0;
     }
 
     private void ForgetOldest()

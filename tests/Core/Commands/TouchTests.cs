@@ -25,6 +25,22 @@ public sealed class TouchTests
         Assert.Equal(["a", "b", "c"], scene.Keys());
     }
 
+    [Theory]
+    [InlineData(Lookahead.MaxKeys)]
+    [InlineData(Lookahead.MaxKeys + 1)]
+    [InlineData(3 * Lookahead.MaxKeys)]
+    public void However_many_they_are_all_heat_in_their_order(int count)
+    {
+        var scene = With();
+        scene.When(new OpenSheet(Team.Utf8(), "hash".Utf8(), Sheet.MaxCapacity), Ann);
+        string[] keys = [.. Enumerable.Range(0, count).Select(static key => $"k{key}")];
+        foreach (var key in keys)
+            scene.When(Order.Set(key), Ann);
+        TouchedEntry behindTheLast = new(scene.Sheet.Number, count);
+        scene.When(Touch([.. keys.Reverse().SelectMany(key => (TouchedEntry[])[behindTheLast, scene.Touched(key)])]));
+        Assert.Equal(keys, scene.Keys());
+    }
+
     [Fact]
     public void A_touch_changes_neither_version_nor_time_to_live()
     {

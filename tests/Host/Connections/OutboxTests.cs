@@ -94,7 +94,7 @@ public sealed class OutboxTests
             foreach (var outbox in stalled)
                 outbox.Broadcast(new byte[Little]);
             reading.Broadcast(new byte[Little]);
-            reading.FlushHere();
+            ReadReplies.OfThisThread.Flush(reading);
         }
 
         Assert.Single(stalled, static outbox => outbox.Overflowed);
@@ -124,7 +124,7 @@ public sealed class OutboxTests
         foreach (var message in "abc"u8.ToArray())
         {
             outbox.Text([message]);
-            outbox.FlushHere();
+            ReadReplies.OfThisThread.Flush(outbox);
         }
         outbox.Finish();
         await outbox.Ended;
@@ -141,7 +141,7 @@ public sealed class OutboxTests
         {
             stream.Meanwhile = new(Encoding.UTF8.GetBytes(meanwhile).Select(message => (Action)(() => outbox.Text([message]))));
             outbox.Text([(byte)first]);
-            outbox.FlushHere();
+            ReadReplies.OfThisThread.Flush(outbox);
         }
         Assert.Equal(["a", "b", "c", "d", "e", "f", "g", "h", "i"], stream.Writes);
         Assert.Equal(2, stream.Buffers.Count);

@@ -23,7 +23,7 @@ internal sealed class FeedClient
     internal void Answer(string reply)
     {
         Outbox.Text(Encoding.UTF8.GetBytes(reply));
-        Outbox.FlushHere();
+        ReadReplies.OfThisThread.Flush(Outbox);
     }
 
     /// <summary>The next write as it is.</summary>

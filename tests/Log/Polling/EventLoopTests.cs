@@ -74,6 +74,52 @@ public sealed class EventLoopTests : IDisposable
     }
 
     [LinuxFact]
+    public async Task Only_who_is_followed_by_others_in_a_row_puts_something_off_and_that_is_done_once()
+    {
+        var (answers, times) = (new List<bool>(), 0);
+        Ask(this);
+        await ServeAsync(() =>
+        {
+            Ask(this);
+            EventLoop.Later(AskTwice, this);
+            EventLoop.Later(Ask, this);
+        });
+        await RowIsThroughAsync();
+        Assert.Equal([false, false, true, true, false], answers);
+        Assert.Equal(1, times);
+
+        void AskTwice(object state)
+        {
+            Ask(state);
+            Ask(state);
+        }
+
+        void Ask(object state) => answers.Add(EventLoops.TryPutOff(Work));
+
+        void Work() => times++;
+    }
+
+    [LinuxFact]
+    public async Task What_was_put_off_is_done_before_a_row_is_interrupted_for_the_sockets()
+    {
+        var happened = new List<string>();
+        await ServeAsync(() =>
+        {
+            EventLoop.Later(TakeLong, this);
+            EventLoop.Later(_ => happened.Add("the next"), this);
+        });
+        await RowIsThroughAsync();
+        Assert.Equal(["what was put off", "the next"], happened);
+
+        void TakeLong(object state)
+        {
+            _ = EventLoops.TryPutOff(() => happened.Add("what was put off"));
+            for (var watch = Stopwatch.StartNew(); watch.Elapsed < EventLoop.TurnsEvery;)
+                Thread.Yield();
+        }
+    }
+
+    [LinuxFact]
     public async Task Who_takes_turns_does_not_wait_behind_more_clients_than_a_round_has()
     {
         var served = 0;
@@ -176,6 +222,14 @@ public sealed class EventLoopTests : IDisposable
         var served = _loops.StreamOf(near).AfterNextByte(then);
         far.Send([1]);
         return served.WaitAsync(Patience);
+    }
+
+    /// <summary>Completes when all that was left for later is done, and what that has put off.</summary>
+    private async Task RowIsThroughAsync()
+    {
+        var through = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await ServeAsync(() => EventLoop.Later(_ => EventLoop.Later(_ => through.SetResult(), this), this));
+        await through.Task.WaitAsync(Patience);
     }
 
     private (Socket Near, Socket Far) Connect()

@@ -8,13 +8,15 @@ namespace AdvoCache.Tests.Log.Reading;
 
 public sealed class TouchedEntriesTests
 {
+    private static readonly SheetNumber Sheet = new(1);
+
     private readonly TouchedEntries _touched = new();
 
     [Fact]
     public void Touches_are_drained_oldest_first_and_then_forgotten()
     {
-        _touched.Add(At(1));
-        _touched.Add(At(2));
+        _touched.Add(Sheet, 1);
+        _touched.Add(Sheet, 2);
         Assert.False(_touched.IsEmpty);
         Assert.Equal([At(1), At(2)], Drain(_touched));
         Assert.True(_touched.IsEmpty);
@@ -25,25 +27,44 @@ public sealed class TouchedEntriesTests
     public void An_entry_touched_again_counts_once_at_its_latest_place()
     {
         foreach (var slot in new[] { 1, 2, 3, 1, 1, 2 })
-            _touched.Add(At(slot));
+            _touched.Add(Sheet, slot);
         Assert.Equal([At(3), At(1), At(2)], Drain(_touched));
+    }
+
+    [Fact]
+    public void Keys_that_were_not_found_are_passed_over()
+    {
+        _touched.Add(Sheet, Entry.NoSlot, 0, Entry.NoSlot, 1);
+        Assert.Equal([At(0), At(1)], Drain(_touched));
     }
 
     [Fact]
     public void Over_the_limit_the_oldest_touches_are_forgotten()
     {
         for (var slot = 0; slot < TouchedEntries.MaxEntries + 2; slot++)
-            _touched.Add(At(slot));
+            _touched.Add(Sheet, slot);
         var drained = Drain(_touched);
         Assert.Equal(TouchedEntries.MaxEntries, drained.Count);
         Assert.Equal((At(2), At(TouchedEntries.MaxEntries + 1)), (drained[0], drained[^1]));
     }
 
     [Fact]
+    public void A_few_touches_after_many_are_forgotten_too_when_they_are_drained()
+    {
+        _touched.Add(Sheet, [.. Enumerable.Range(0, TouchedEntries.MaxEntries)]);
+        Assert.Equal(TouchedEntries.MaxEntries, Drain(_touched).Count);
+        _touched.Add(Sheet, 1, 2, 1);
+        Assert.Equal([At(2), At(1)], Drain(_touched));
+        Assert.True(_touched.IsEmpty);
+        _touched.Add(Sheet, 3, 4, 2);
+        Assert.Equal([At(3), At(4), At(2)], Drain(_touched));
+    }
+
+    [Fact]
     public void Touching_a_few_entries_for_ever_takes_no_more_room()
     {
         for (var touch = 0; touch < 10 * TouchedEntries.MaxEntries; touch++)
-            _touched.Add(At(touch % 3));
+            _touched.Add(Sheet, touch % 3);
         Assert.Equal(3, Drain(_touched).Count);
     }
 
@@ -51,8 +72,8 @@ public sealed class TouchedEntriesTests
     public void What_another_node_drained_is_taken_as_far_as_it_is_sound()
     {
         var other = new TouchedEntries();
-        other.Add(At(5));
-        other.Add(At(300));
+        other.Add(Sheet, 5);
+        other.Add(Sheet, 300);
         var output = new ArrayBufferWriter<byte>();
         other.TryDrain(output);
         _touched.AddEncoded((byte[])[.. output.WrittenSpan, 0xFF]);
@@ -73,7 +94,7 @@ public sealed class TouchedEntriesTests
                 continue;
             }
             TouchedEntry entry = new(new(random.Next(3)), random.Next(6));
-            touched.Add(entry);
+            touched.Add(entry.Sheet, entry.Slot);
             dumb.Remove(entry);
             dumb.Add(entry);
         }
@@ -93,7 +114,7 @@ public sealed class TouchedEntriesTests
         for (var touch = 0; touch < 6 * TouchedEntries.MaxEntries; touch++)
         {
             var entry = At(random.Next(TouchedEntries.MaxEntries * 3 / 2));
-            _touched.Add(entry);
+            _touched.Add(entry.Sheet, entry.Slot);
             if (nodes.Remove(entry, out var node))
                 dumb.Remove(node);
             nodes[entry] = dumb.AddLast(entry);
@@ -106,7 +127,7 @@ public sealed class TouchedEntriesTests
         Assert.Equal(dumb, Drain(_touched));
     }
 
-    private static TouchedEntry At(int slot) => new(new(1), slot);
+    private static TouchedEntry At(int slot) => new(Sheet, slot);
 
     private static List<TouchedEntry> Drain(TouchedEntries touched)
     {
