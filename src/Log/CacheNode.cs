@@ -45,6 +45,7 @@ public sealed partial class CacheNode : IAsyncDisposable
     /// <summary>Tells this process's links from those of an earlier one; unlike the run it never changes.</summary>
     private readonly ulong _linkId = DrawnId.Next();
     private volatile NodeRunHolder _run;
+    private long _joins;
 
     /// <summary>Opens the data directory and reads the state from it.</summary>
     /// <exception cref="IOException">The directory cannot be used, or another process uses it.</exception>
@@ -90,7 +91,8 @@ public sealed partial class CacheNode : IAsyncDisposable
         _log = new(Path.Combine(options.DataDirectory, "log"), _store, _volume, failure => _store.Broken.TrySetResult(failure)) { Committed = _submissions.Work.Release };
         LogMark.Leave(options.DataDirectory);
         _reads = new(_store, () => Route, () => _raft?.IsNear is true, time, options.RequestTimeout, _logger);
-        _majority = new(() => _reads.Confirmations, _reads.ProbeAsync, ContactChanged, time, options.Isolation);
+        // Who has just joined, and says that it is ready, has heard from a majority too.
+        _majority = new(() => _reads.Confirmations + Volatile.Read(ref _joins), _reads.ProbeAsync, ContactChanged, time, options.Isolation);
         _eviction = new(this, _store, Clock, time, options.CleanupInterval);
         _membership = new(_members, () => Leading, change => SubmitAsync(change, SessionId.None), time, options.RequestTimeout);
         _admission = new(_members, options.Secret, _snapshots, time, _logger);
@@ -427,6 +429,7 @@ public sealed partial class CacheNode : IAsyncDisposable
     {
         protected internal override void Applied(in Reply reply)
         {
+            Interlocked.Increment(ref node._joins);
             run.IsJoined = true;
             node._store.Joined(run.Value);
         }
