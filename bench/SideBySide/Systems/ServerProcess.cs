@@ -41,7 +41,10 @@ internal sealed class ServerProcess : IDisposable
     internal List<string> TakePrinted()
     {
         lock (_gate)
-            return Interlocked.Exchange(ref _printed, []);
+        {
+            (var printed, _printed) = (_printed, []);
+            return printed;
+        }
     }
 
     /// <summary>Lets it end in order, for at most twenty seconds.</summary>
