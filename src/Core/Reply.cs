@@ -31,7 +31,7 @@ public enum Refusal : byte
 /// <param name="Refusal">Why nothing changed, or <see cref="Refusal.None"/>.</param>
 /// <param name="Index">The command's place in the log.</param>
 /// <param name="Number">Keys removed (delete by prefix or suffix), the fencing token (lock), the sum (increment), or the current version (version mismatch).</param>
-/// <param name="Sheet">The sheet concerned, for <c>open</c>.</param>
+/// <param name="Sheet">The sheet concerned, for <c>open</c> and <see cref="TouchKeys"/>.</param>
 /// <param name="IsQueued">
 /// The session waits for a lock. What becomes of it is told by an event: <see cref="EventKind.LockTaken"/> or
 /// <see cref="EventKind.LockWaitExpired"/> by that session, or <see cref="EventKind.SessionEnded"/>.

@@ -42,6 +42,35 @@ public sealed class IsolationTests(ITestOutputHelper output) : ClusterTest(outpu
         Assert.DoesNotContain("CUT OFF", follower.Output, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Gets_among_sets_fail_with_them_in_their_order_and_a_stale_one_is_answered(bool atLeader)
+    {
+        var alone = atLeader ? await Cluster.WaitForLeader() : await Cluster.WaitForFollower();
+        await using var client = await RawWebSocket.Open(alone, Sheet, Password);
+        foreach (var other in Others(alone))
+            other.Pause();
+
+        await client.SendTogether(
+            """{"action":"get","key":"k","consistency":"stale"}""",
+            """{"action":"set","key":"k","value":1,"id":1}""",
+            """{"action":"get","key":"k","id":2}""",
+            """{"action":"get","key":"k","id":3}""",
+            """{"action":"set","key":"k","value":2,"id":4}""",
+            """{"action":"get","key":"k","id":5}""");
+
+        Assert.Equal("not_found", (await client.Receive(Soon)).Json().Text("code"));
+        for (var id = 1; id <= 5; id++)
+        {
+            var answer = await client.Receive(Soon);
+            AssertUnavailable(answer, id);
+            Assert.True(id is 1 or 4 || !answer.Json().TryGetProperty("maybe", out _));
+        }
+        foreach (var other in Others(alone))
+            other.Resume();
+    }
+
     private NodeProcess[] Others(NodeProcess node) => [.. Cluster.Nodes.Where(other => other != node)];
 
     private async Task IsCutOffAndComesBack(NodeProcess alone, NodeProcess[] others)

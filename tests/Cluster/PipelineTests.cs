@@ -35,7 +35,7 @@ public sealed class PipelineTests(ITestOutputHelper output) : ClusterTest(output
         await Cluster.WaitForEqualDigests();
     }
 
-    /// <summary>A get that comes together with a set is confirmed by it, and has to see what others were told before.</summary>
+    /// <summary>A get that comes together with a set goes through the log with it, and has to see what others were told before.</summary>
     [Theory]
     [InlineData(0)]
     [InlineData(1)]

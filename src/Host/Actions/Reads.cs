@@ -49,6 +49,25 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
         }
     }
 
+    /// <summary>About how long the replies to a batch of gets would be now, if no value were shorter than so many bytes.</summary>
+    internal long ReplyBytes(ClientConnection connection, ReadBatch batch, int leastValueBytes)
+        => node.Read((connection, batch, leastValueBytes), static (store, asked) => ValueBytes(store, asked.connection, asked.batch, asked.leastValueBytes))
+            + batch.Bytes + (batch.Count * FoundValue.ReplyBytes);
+
+    private static long ValueBytes(SheetStore store, ClientConnection connection, ReadBatch batch, int leastBytes)
+    {
+        if (!TryFindSheet(store, connection, out var sheet))
+            return 0;
+        var bytes = 0L;
+        Span<int> room = stackalloc int[Lookahead.MaxKeys];
+        for (var first = 0; first < batch.Count; first += room.Length)
+        {
+            foreach (var slot in FindSlots(store, sheet, batch, first, room))
+                bytes += Math.Max(leastBytes, sheet.Entries.TryFind(slot, out var entry) ? entry.Value.Length : 0);
+        }
+        return bytes;
+    }
+
     private bool TouchAll(SheetStore store, ClientConnection connection, ReadBatch batch)
     {
         if (!TryFindSheet(store, connection, out var sheet))
@@ -113,26 +132,12 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
     private static bool TryAnswerGet(SheetStore store, Sheet sheet, SheetUse use, int read, int slot, in Work work)
     {
         var (connection, batch) = (work.Connection, work.Batch);
-        if (!sheet.Entries.TryFind(slot, out var entry))
-        {
-            use.Misses++;
-            connection.Answer(new() { Id = batch.Id(read), Error = "key not found"u8, Code = ErrorCode.NotFound, Index = store.Index.Value });
-            return true;
-        }
-        if (entry.ExpiresAt <= work.Now)
+        var isThere = sheet.Entries.TryFind(slot, out var entry);
+        if (isThere && entry.ExpiresAt <= work.Now)
             return false;
-        use.Hits++;
-        connection.Answer(new()
-        {
-            Success = true,
-            Key = entry.Key,
-            Value = entry.Value,
-            Id = batch.Id(read),
-            Index = store.Index.Value,
-            Version = entry.Version.Value,
-            HasVersion = true,
-            TtlMs = batch[read].WithTtl ? entry.ExpiresAt.Milliseconds - work.Now.Milliseconds : 0,
-        });
+        var found = isThere ? FoundValue.Of(entry, batch[read].WithTtl ? work.Now : null) : default;
+        use.CountGet(found.IsMiss);
+        connection.Answer(found.ToReply(batch.Id(read), store.Index));
         return true;
     }
 

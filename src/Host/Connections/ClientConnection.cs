@@ -9,7 +9,7 @@ namespace AdvoCache.Host.Connections;
 
 /// <summary>
 /// One client's WebSocket: reads requests, has them carried out, and writes replies in their order.
-/// Writes follow each other into the log without waiting; a read waits for the writes before it, and a write for the reads before it,
+/// Writes follow each other into the log without waiting, and so do gets that came together with one. Any other read waits for the writes before it, and a write for such reads,
 /// so a connection always sees its own effects in order. Invariant: reply i is queued before reply i+1.
 /// </summary>
 internal sealed class ClientConnection
@@ -17,6 +17,7 @@ internal sealed class ClientConnection
     /// <summary>Writes of one connection on their way at once; a client that sends more is read from more slowly.</summary>
     private const int MaxWritesInFlight = 1024;
     private const long MaxBytesInFlight = 4 * 1024 * 1024;
+    private const int MaxSpareGets = 16;
 
     /// <summary>Messages that are taken one after the other before somebody else has a turn.</summary>
     private const int MaxMessagesAtOnce = 256;
@@ -35,13 +36,18 @@ internal sealed class ClientConnection
     private readonly MessageReader _reader;
     private readonly Outbox _outbox;
     private readonly Request _request = new();
-    private readonly ReadBatch _reads = new();
     private readonly InFlight _writes = new();
     private readonly Stack<PendingReply> _replies = new();
+
+    /// <summary>Under the lock of <see cref="_replies"/>.</summary>
+    private readonly Stack<PendingGets> _spareGets = new();
     private readonly Action _abort;
     private readonly TaskCompletionSource _departed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private ReadBatch _reads = new();
     private long _bytesInFlight;
-    private PendingReply? _lastWrite;
+
+    /// <summary>The longest request since no write was on its way: a get behind it may find its value.</summary>
+    private int _longestWrite;
     private long _arrivalsAtLastWrite;
     private volatile bool _ending;
     private volatile bool _hasLeft;
@@ -88,11 +94,8 @@ internal sealed class ClientConnection
     /// <summary>An open was proposed, so the cluster may know this session.</summary>
     internal SessionId ProposedSession { get; set; }
 
-    /// <summary>
-    /// Whether the present request was here before the last write went to the log, and that is applied. Then the majority that took the write has confirmed a read too, and this node has applied
-    /// all that was acknowledged before it came. On a follower it is asked for all the same: uses of keys travel with it.
-    /// </summary>
-    private bool IsConfirmedByWrite => _lastWrite is { IsApplied: true } && _arrivalsAtLastWrite == _reader.Arrivals && Node.IsLeading;
+    /// <summary>Whether the reads that wait came together with a write that is on its way: in the log they will mostly share its entry.</summary>
+    private bool ReadsFollowWrite => !_writes.IsEmpty && _arrivalsAtLastWrite == _reader.Arrivals;
 
     /// <summary>Serves the connection until either side ends it.</summary>
     internal async Task RunAsync()
@@ -197,7 +200,7 @@ internal sealed class ClientConnection
     internal ValueTask WriteAsync<TCommand>(in TCommand command, RequestAction action, ReadOnlyMemory<byte> key)
         where TCommand : struct, ICommand<TCommand>
     {
-        if (!_reads.IsEmpty)
+        if (!_reads.IsEmpty && !TrySubmitGets())
             return WriteBehindReadsAsync(command, action, key);
         if (!TrySubmit(command, action, key.Span))
             return RefuseWriteAsync();
@@ -240,10 +243,8 @@ internal sealed class ClientConnection
     /// <summary>Queues a read; it is carried out with others as soon as nothing more is at hand.</summary>
     internal ValueTask ReadAsync(RequestAction action)
     {
-        if (!_writes.IsEmpty)
-            return ReadBehindWritesAsync(action);
-        _reads.Add(action, _request, IsConfirmedByWrite);
-        return _reads.IsFull ? FlushReadsAsync() : ValueTask.CompletedTask;
+        _reads.Add(action, _request);
+        return _reads.IsFull && !(ReadsFollowWrite && TrySubmitGets()) ? FlushReadsAsync() : ValueTask.CompletedTask;
     }
 
     /// <summary>Has a request answered from this node's state as it is, behind everything asked before.</summary>
@@ -273,6 +274,16 @@ internal sealed class ClientConnection
         _writes.Exit();
     }
 
+    internal void Finished(PendingGets gets)
+    {
+        lock (_replies)
+        {
+            if (_spareGets.Count < MaxSpareGets)
+                _spareGets.Push(gets);
+        }
+        _writes.Exit();
+    }
+
     private async ValueTask WriteBehindReadsAsync<TCommand>(TCommand command, RequestAction action, ReadOnlyMemory<byte> key)
         where TCommand : struct, ICommand<TCommand>
     {
@@ -280,10 +291,29 @@ internal sealed class ClientConnection
         await WriteAsync(command, action, key);
     }
 
-    private async ValueTask ReadBehindWritesAsync(RequestAction action)
+    /// <summary>Hands the reads that wait to the log, where they count as one write of the length of their replies, since those wait for no room. False: they still wait, and are to be flushed.</summary>
+    private bool TrySubmitGets()
     {
-        await WritesDoneAsync();
-        await ReadAsync(action);
+        if (!_reads.SuitsLog || Interlocked.Read(ref _bytesInFlight) > MaxBytesInFlight)
+            return false;
+        var replyBytes = _services.Reads.ReplyBytes(this, _reads, leastValueBytes: _writes.IsEmpty ? 0 : _longestWrite);
+        if (replyBytes > Outbox.MaxCopiedBytes)
+            return false;
+        PendingGets? gets;
+        lock (_replies)
+        {
+            if (!_spareGets.TryPop(out gets))
+                gets = new(this);
+        }
+        _writes.Enter();
+        Interlocked.Add(ref _bytesInFlight, replyBytes);
+        var command = _reads.ToCommand();
+        gets.Swap(ref _reads);
+        if (Node.TrySubmit(command, ProposedSession, gets))
+            return true;
+        gets.Swap(ref _reads);
+        Finished(gets);
+        return false;
     }
 
     /// <summary>Hands a command to the log; no read may wait before it. False: it is to be refused.</summary>
@@ -297,7 +327,8 @@ internal sealed class ClientConnection
                 reply = new(this);
         }
         reply.Prepare(action, key, _request.Id.Span);
-        (_lastWrite, _arrivalsAtLastWrite) = (reply, _reader.Arrivals);
+        _arrivalsAtLastWrite = _reader.Arrivals;
+        _longestWrite = Math.Max(_writes.IsEmpty ? 0 : _longestWrite, _reader.Message.Length);
         _writes.Enter();
         Interlocked.Add(ref _bytesInFlight, _reader.Message.Length);
         if (Node.TrySubmit(command, ProposedSession, reply))
@@ -327,7 +358,7 @@ internal sealed class ClientConnection
                 await Task.Yield();
                 atOnce = 0;
             }
-            if (!receiving.IsCompleted && !_reads.IsEmpty)
+            if (!receiving.IsCompleted && !_reads.IsEmpty && !(ReadsFollowWrite && TrySubmitGets()))
                 await AnswerReadsAsync(await ConfirmReadsAsync()); // FlushReadsAsync would be garbage for every read
             var waits = !receiving.IsCompleted || _departure is not null;
             if (waits && !TryTurn(from: Turn.Serving, to: Turn.Waiting))
@@ -408,7 +439,13 @@ internal sealed class ClientConnection
 
     private async ValueTask FlushReadsAsync() => await AnswerReadsAsync(await ConfirmReadsAsync());
 
-    private ValueTask<bool> ConfirmReadsAsync() => _services.Reads.ConfirmAsync(this, _reads);
+    private ValueTask<bool> ConfirmReadsAsync() => _writes.IsEmpty ? _services.Reads.ConfirmAsync(this, _reads) : ConfirmBehindWritesAsync();
+
+    private async ValueTask<bool> ConfirmBehindWritesAsync()
+    {
+        await WritesDoneAsync();
+        return await _services.Reads.ConfirmAsync(this, _reads);
+    }
 
     private async ValueTask AnswerReadsAsync(bool isConfirmed)
     {

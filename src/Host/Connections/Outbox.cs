@@ -18,6 +18,9 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
     /// <summary>Payloads from this size on are shared between connections instead of copied.</summary>
     internal const int SharedFrom = 8 * 1024;
 
+    /// <summary>The applier copies replies to gets here while no more than this waits.</summary>
+    internal const int MaxCopiedBytes = 256 * 1024;
+
     /// <summary>Over this nothing more is taken on for the client, until it has read down to the low mark.</summary>
     private const long HighMarkBytes = 4 * 1024 * 1024;
     private const long LowMarkBytes = 1024 * 1024;
@@ -70,6 +73,9 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
     /// <summary>Whether the other end reads fast enough for more to be taken on for it.</summary>
     internal bool HasRoom
         => Volatile.Read(ref _waitingBytes) is var waiting && (waiting <= OutboxLimits.StepBytes || (waiting <= HighMarkBytes && !limits.AllExceeded));
+
+    /// <summary>How many more bytes the applier may copy here for replies; none or less when much waits.</summary>
+    internal long RoomHere => HasRoom ? MaxCopiedBytes - Volatile.Read(ref _waitingBytes) : 0;
 
     /// <summary>For who has begun to write: the first bytes, of which it may send some itself.</summary>
     internal Send Begun => new(stream, _begun?.Small.WrittenMemory ?? default);
@@ -391,21 +397,22 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
     /// <summary>Many messages a write, as with those that were queued one by one.</summary>
     private async Task WriteDeferredAsync(IDeferredMessages messages)
     {
-        const int WriteFrom = 64 * 1024;
         await Task.Yield(); // as above
-        var message = new ArrayBufferWriter<byte>(4096);
-        var frames = new ArrayBufferWriter<byte>(WriteFrom + 4096);
+        var (message, frames) = (writers.Parts.Get(), writers.Parts.Get());
         while (messages.TryWriteNext(message))
         {
             frames.Advance(FrameHeader.Format(frames.GetSpan(MaxHeaderBytes), Opcode.Text, message.WrittenCount));
             frames.Write(message.WrittenSpan);
             message.ResetWrittenCount();
-            if (frames.WrittenCount < WriteFrom)
+            if (frames.WrittenCount < IDeferredMessage.PartBytes)
                 continue;
             await WritePiecesAsync(frames.WrittenMemory);
             frames.ResetWrittenCount();
+            await Task.Yield(); // a write that had to wait goes on on its socket's thread
         }
         await WritePiecesAsync(frames.WrittenMemory);
+        writers.Parts.Return(message);
+        writers.Parts.Return(frames); // as above
     }
 
     private ValueTask WritePiecesAsync(ReadOnlyMemory<byte> bytes)

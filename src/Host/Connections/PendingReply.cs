@@ -23,13 +23,9 @@ internal sealed class PendingReply(ClientConnection connection) : Submission
 
     private ReadOnlySpan<byte> Id => _text.AsSpan(_keyLength, _idLength);
 
-    /// <summary>Whether this node has applied the write; counts until the next is prepared.</summary>
-    internal bool IsApplied { get; private set; }
-
     internal void Prepare(RequestAction action, ReadOnlySpan<byte> key, ReadOnlySpan<byte> id)
     {
         _action = action;
-        IsApplied = false;
         _keyLength = key.Length;
         _idLength = id.Length;
         var length = key.Length + id.Length;
@@ -47,7 +43,6 @@ internal sealed class PendingReply(ClientConnection connection) : Submission
                 Refuse();
             return;
         }
-        IsApplied = true;
         Span<byte> digits = stackalloc byte[Increment.MostDigits];
         scoped var fields = new ReplyFields { Success = reply.Succeeded, Id = Id };
         if (reply.Succeeded)

@@ -1,4 +1,5 @@
 using System.Buffers;
+using AdvoCache.Core;
 using AdvoCache.Wire;
 
 namespace AdvoCache.Host.Connections;
@@ -9,11 +10,12 @@ internal sealed class ReadBatch
     internal const int MaxReads = 256;
 
     private const int FewReads = 4;
-    private const int FirstBytes = 1024;
     private const int KeptBytes = 64 * 1024;
 
-    private ArrayBufferWriter<byte> _texts = new(FirstBytes);
+    private ArrayBufferWriter<byte> _texts = new();
     private readonly List<QueuedRead> _items = [];
+    private bool _hasStale;
+    private bool _hasDump;
 
     internal int Count => _items.Count;
 
@@ -22,9 +24,15 @@ internal sealed class ReadBatch
     internal bool IsFull => _items.Count >= MaxReads;
 
     /// <summary>A few gets, and no dump.</summary>
-    internal bool IsShort => _items.Count <= FewReads && _items.TrueForAll(static read => read.Action == RequestAction.Get);
+    internal bool IsShort => _items.Count <= FewReads && !_hasDump;
 
-    /// <summary>Whether any of them asks for more than this node's own state, and has no confirmation yet.</summary>
+    /// <summary>Of their keys and ids.</summary>
+    internal int Bytes => _texts.WrittenCount;
+
+    /// <summary>All are gets, and none is stale: that needs no majority.</summary>
+    internal bool SuitsLog => !_hasDump && !_hasStale;
+
+    /// <summary>Whether any of them asks for more than this node's own state.</summary>
     internal bool NeedsConfirmation { get; private set; }
 
     /// <summary>Whether the uses of its keys are noted already.</summary>
@@ -32,27 +40,39 @@ internal sealed class ReadBatch
 
     internal QueuedRead this[int index] => _items[index];
 
-    internal void Add(RequestAction action, Request request, bool isConfirmed)
+    internal void Add(RequestAction action, Request request)
     {
         var start = _texts.WrittenCount;
         _texts.Write(request.Key.Span);
         _texts.Write(request.Id.Span);
         _items.Add(new(action, start, request.Key.Length, request.Id.Length, request.WithTtl));
-        NeedsConfirmation |= !request.Stale && !isConfirmed;
+        NeedsConfirmation |= !request.Stale;
+        _hasStale |= request.Stale;
+        _hasDump |= action == RequestAction.Dump;
     }
 
     internal ReadOnlySpan<byte> Key(int index) => _texts.WrittenSpan.Slice(_items[index].Start, _items[index].KeyLength);
 
     internal ReadOnlySpan<byte> Id(int index) => _texts.WrittenSpan.Slice(_items[index].Start + _items[index].KeyLength, _items[index].IdLength);
 
+    /// <summary>The command that stands for them in the log. It lies in the thread's <see cref="Scratch"/>.</summary>
+    internal TouchKeys ToCommand()
+    {
+        var keys = Scratch.Take();
+        var writer = new ByteWriter(keys);
+        for (var read = 0; read < Count; read++)
+            writer.Bytes(Key(read));
+        return new(keys.WrittenMemory);
+    }
+
     internal void Clear()
     {
         if (_texts.Capacity > KeptBytes)
-            _texts = new(FirstBytes);
+            _texts = new();
         else
             _texts.ResetWrittenCount();
         _items.Clear();
-        NeedsConfirmation = IsTouched = false;
+        NeedsConfirmation = IsTouched = _hasDump = _hasStale = false;
     }
 
     internal readonly record struct QueuedRead(RequestAction Action, int Start, int KeyLength, int IdLength, bool WithTtl);

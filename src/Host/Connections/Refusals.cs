@@ -43,7 +43,7 @@ internal static class Refusals
                 fields.Code = ErrorCode.NotAnInteger;
                 break;
             default:
-                fields.Error = "the cluster gave this session up, reconnect"u8;
+                fields.Error = SessionLostText;
                 fields.Code = ErrorCode.Unavailable;
                 break;
         }
@@ -57,6 +57,8 @@ internal static class Refusals
 
     /// <summary>For whoever waits for a lock when the connection ends, from whichever side.</summary>
     internal static ReadOnlySpan<byte> EndingText => "unavailable: this connection ends, ask on another"u8;
+
+    internal static ReadOnlySpan<byte> SessionLostText => "the cluster gave this session up, reconnect"u8;
 
     internal static ReadOnlySpan<byte> UnavailableText(CacheNode node)
         => node.IsVolumeFull ? "unavailable: the volume of this node's log is full"u8

@@ -58,13 +58,21 @@ internal sealed class SheetUses
 /// <summary>How a sheet was used at this node.</summary>
 internal sealed class SheetUse
 {
-    internal long Hits { get; set; }
+    internal long Hits { get; private set; }
 
-    internal long Misses { get; set; }
+    internal long Misses { get; private set; }
 
     internal long Evictions { get; set; }
 
     internal long Expirations { get; set; }
+
+    internal void CountGet(bool isMiss)
+    {
+        if (isMiss)
+            Misses++;
+        else
+            Hits++;
+    }
 
     internal void Add(SheetUse other)
     {

@@ -34,6 +34,7 @@ public static class CommandTags
         new Row<RefreshLock>(22, isShort: true),
         new Row<SuspectNode>(23),
         new Row<MakeRoom>(24),
+        new Row<TouchKeys>(25, isShort: true),
     ];
 
     private static readonly Row?[] ByTag = Index();

@@ -33,6 +33,7 @@ internal sealed class StepDraw
         Maker(4, static draw => draw.AnyBreak()),
         Maker(6, static draw => draw.AnyRefresh()),
         Maker(12, static draw => new Touch(draw.Touches())),
+        Maker(6, static draw => new TouchKeys(draw.TouchedKeys())),
         Maker(12, static draw => new OpenSheet(draw.Pick(Sheets).Utf8(), draw.OneIn(20) ? "other"u8.ToArray() : "hash"u8.ToArray(), draw._random.Next(1, 9))),
         Maker(4, static draw => new OpenExistingSheet(draw.Pick(Sheets).Utf8(), draw.OneIn(20) ? "other"u8.ToArray() : "hash"u8.ToArray())),
         Maker(2, static draw => new CloseSession(draw.LingerMs())),
@@ -200,6 +201,17 @@ internal sealed class StepDraw
             var sheet = _store.TryFindSession(_by, out var session) && !OneIn(10) ? session.Sheet.Number : new(_random.Next(100));
             new TouchedEntry(sheet, _random.Next(10)).Write(ref writer);
         }
+        if (OneIn(30))
+            writer.Byte((byte)_random.Next(256));
+        return body.WrittenMemory;
+    }
+
+    private ReadOnlyMemory<byte> TouchedKeys()
+    {
+        var body = new ArrayBufferWriter<byte>();
+        var writer = new ByteWriter(body);
+        for (var left = _random.Next(8); left > 0; left--)
+            writer.Bytes(Key());
         if (OneIn(30))
             writer.Byte((byte)_random.Next(256));
         return body.WrittenMemory;

@@ -35,6 +35,7 @@ public sealed class CommandTagTests
         [typeof(RefreshLock)] = 22,
         [typeof(SuspectNode)] = 23,
         [typeof(MakeRoom)] = 24,
+        [typeof(TouchKeys)] = 25,
     };
 
     private static IEnumerable<Type> AllCommands

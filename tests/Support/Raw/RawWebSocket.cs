@@ -46,8 +46,7 @@ public sealed class RawWebSocket : IAsyncDisposable
             await socket._tcp.ConnectAsync(address.Host, address.Port, limit.Token);
             socket._stream = socket._tcp.GetStream();
             var pipe = PipeReader.Create(socket._stream, new StreamPipeReaderOptions(bufferSize: ReadBufferBytes));
-            byte[] behind = [.. texts.SelectMany(static text => FrameWriter.Frame(Opcode.Text, true, Encoding.UTF8.GetBytes(text)))];
-            await Handshake.Perform(socket._stream, pipe, address, behind, limit.Token);
+            await Handshake.Perform(socket._stream, pipe, address, FramesOf(texts), limit.Token);
             socket._reading = Task.Run(() => socket.Read(new FrameReader(pipe)));
             return socket;
         }
@@ -71,6 +70,9 @@ public sealed class RawWebSocket : IAsyncDisposable
     }
 
     public Task SendText(string text) => SendFrame(Opcode.Text, true, Encoding.UTF8.GetBytes(text));
+
+    /// <summary>In one write, so that the server has them at hand together if they are short.</summary>
+    public Task SendTogether(params IEnumerable<string> texts) => Send(FramesOf(texts));
 
     /// <summary>A text frame of these bytes, whether they are UTF-8 or not.</summary>
     public Task SendText(ReadOnlyMemory<byte> bytes) => SendFrame(Opcode.Text, true, bytes);
@@ -141,13 +143,16 @@ public sealed class RawWebSocket : IAsyncDisposable
         _writing.Dispose();
     }
 
-    private async Task SendFrame(Opcode opcode, bool final, ReadOnlyMemory<byte> payload)
+    private static byte[] FramesOf(IEnumerable<string> texts) => [.. texts.SelectMany(static text => FrameWriter.Frame(Opcode.Text, true, Encoding.UTF8.GetBytes(text)))];
+
+    private Task SendFrame(Opcode opcode, bool final, ReadOnlyMemory<byte> payload) => Send(FrameWriter.Frame(opcode, final, payload.Span));
+
+    private async Task Send(byte[] frames)
     {
-        var frame = FrameWriter.Frame(opcode, final, payload.Span);
         await _writing.WaitAsync();
         try
         {
-            await Stream.WriteAsync(frame);
+            await Stream.WriteAsync(frames);
         }
         catch (IOException)
         {
