@@ -9,7 +9,7 @@ public sealed class TouchKeysTests
     [Fact]
     public void Keys_are_heated_in_their_order_and_nothing_else_changes()
     {
-        var scene = WithThreeKeys();
+        var scene = TouchTests.WithThreeKeys();
         var before = (scene.Version("a"), scene.Store.Expiry.NextDue, scene.Sheet.LastChange);
         var touched = scene.When(Touch("b", "absent", "a"), Ann);
         Assert.True(touched.Reply.Succeeded);
@@ -36,7 +36,7 @@ public sealed class TouchKeysTests
     [Fact]
     public void A_session_reaches_its_own_sheet_only()
     {
-        var scene = WithThreeKeys();
+        var scene = TouchTests.WithThreeKeys();
         scene.When(new OpenSheet("other".Utf8(), "hash".Utf8(), Capacity), Bob);
         Assert.Same(scene.SheetNamed("other"), scene.When(Touch("a"), Bob).Reply.Sheet);
         var unknown = scene.When(Touch("a"), Cyd).Reply;
@@ -47,7 +47,7 @@ public sealed class TouchKeysTests
     [Fact]
     public void A_malformed_one_keeps_what_was_sound_before_it()
     {
-        var scene = WithThreeKeys();
+        var scene = TouchTests.WithThreeKeys();
         scene.When(new TouchKeys(Touch("a", "b").Keys[..^1]), Ann);
         Assert.Equal(["a", "c", "b"], scene.Keys());
     }
@@ -59,13 +59,5 @@ public sealed class TouchKeysTests
         foreach (var key in keys)
             writer.Bytes(key.Utf8());
         return new(body.WrittenMemory);
-    }
-
-    private static Scene WithThreeKeys()
-    {
-        var scene = With(Ann);
-        foreach (var key in (string[])["a", "b", "c"])
-            scene.When(Order.Set(key), Ann);
-        return scene;
     }
 }

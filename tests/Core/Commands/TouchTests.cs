@@ -70,7 +70,7 @@ public sealed class TouchTests
         Assert.Equal(["a", "c", "b"], scene.Keys());
     }
 
-    private static Scene WithThreeKeys()
+    internal static Scene WithThreeKeys()
     {
         var scene = With(Ann);
         foreach (var key in new[] { "a", "b", "c" })
