@@ -141,11 +141,7 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
         return true;
     }
 
-    private void RefuseFrom(int next, ClientConnection connection, ReadBatch batch)
-    {
-        for (; next < batch.Count; next++)
-            connection.Answer(new() { Id = batch.Id(next), Error = Refusals.UnavailableText(node), Code = ErrorCode.Unavailable });
-    }
+    private void RefuseFrom(int next, ClientConnection connection, ReadBatch batch) => connection.RefuseReads(batch, next, Refusals.UnavailableText(node));
 
     private static bool TryFindSheet(SheetStore store, ClientConnection connection, [System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out Sheet? sheet)
     {

@@ -189,6 +189,13 @@ internal sealed class ClientConnection
 
     internal void Refuse(ErrorCode code, string error) => Refuse(code, Encoding.UTF8.GetBytes(error));
 
+    /// <summary>Refuses the rest of a batch as unavailable. The replies leave with the next flush.</summary>
+    internal void RefuseReads(ReadBatch batch, int first, ReadOnlySpan<byte> why)
+    {
+        for (var read = first; read < batch.Count; read++)
+            Answer(new() { Id = batch.Id(read), Error = why, Code = ErrorCode.Unavailable });
+    }
+
     /// <summary>Refuses a request, behind everything asked before.</summary>
     internal async ValueTask SettleAndRefuseAsync(ErrorCode code, string error)
     {

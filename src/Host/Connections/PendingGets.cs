@@ -68,8 +68,7 @@ internal sealed class PendingGets(ClientConnection connection) : Submission
 
     private void RefuseAll(ReadOnlySpan<byte> why)
     {
-        for (var get = 0; get < _gets.Count; get++)
-            connection.Answer(new() { Id = _gets.Id(get), Error = why, Code = ErrorCode.Unavailable });
+        connection.RefuseReads(_gets, first: 0, why);
         connection.Flush();
     }
 
