@@ -108,15 +108,12 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
     private async Task MeasureAloneAsync()
     {
         var name = $"{PacedFanOut.Name}, alone";
-        for (var round = 0; round < Rounds; round++)
+        await OneAtATimeAsync((system, program) => new(system, program, 3, Placement.Leader, Scratch), async target =>
         {
-            await OneAtATimeAsync((system, program) => new(system, program, 3, Placement.Leader, Scratch), async target =>
-            {
-                await target.StartAsync();
-                WarmUp([target]);
-                _results.Add(PacedFanOut.Measure(target, _meter) with { Work = name });
-            });
-        }
+            await target.StartAsync();
+            WarmUp([target]);
+            _results.Add(PacedFanOut.Measure(target, _meter) with { Work = name });
+        });
         Console.WriteLine(_results.Table(name));
     }
 
@@ -130,19 +127,21 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
         };
     }
 
-    /// <summary>The builds of AdvoCache and Redis, one after the other, none of them started yet. Each is gone before the next has its turn.</summary>
+    /// <summary>The builds of AdvoCache and Redis, one after the other and backwards in every second round, none of them started yet. Each is gone before the next has its turn.</summary>
     private async Task OneAtATimeAsync(Func<string, string, AdvoCacheTarget> cluster, Func<Target, Task> measure)
     {
-        List<Target> targets = [cluster("advocache 3", Program), new RedisTarget(wait: false, Scratch)];
+        List<Func<Target>> systems = [() => cluster("advocache 3", Program), () => new RedisTarget(wait: false, Scratch)];
         if (Host is { } host)
-            targets.Add(cluster("advocache 3 other", host));
-        foreach (var target in targets)
+            systems.Add(() => cluster("advocache 3 other", host));
+        for (var round = 0; round < Rounds; round++)
         {
-            await using (target)
+            foreach (var system in systems)
             {
+                await using var target = system();
                 if (target.Missing is null)
                     await measure(target);
             }
+            systems.Reverse();
         }
     }
 

@@ -59,11 +59,12 @@ internal sealed class Results
 
     internal string FiguresTable()
     {
-        var text = new StringBuilder("### Other figures\n\n| what | system | figure |\n|---|---|---|\n");
+        var text = new StringBuilder("### Other figures\n\n| what | system | median | rounds |\n|---|---|---|---|\n");
         foreach (var group in _figures.GroupBy(static figure => (figure.Work, figure.Target, figure.Unit)))
         {
-            text.Append(
-                CultureInfo.InvariantCulture, $"| {group.Key.Work} | {group.Key.Target} | {Figure(group.Key.Work, group.Key.Target):N2} {group.Key.Unit} |\n");
+            var (work, target, unit) = group.Key;
+            var (least, most) = (group.Min(static round => round.Figure), group.Max(static round => round.Figure));
+            text.Append(CultureInfo.InvariantCulture, $"| {work} | {target} | {Figure(work, target):N2} {unit} | {group.Count()}, from {least:N2} to {most:N2} |\n");
         }
         return _figures.Count == 0 ? "" : text.ToString();
     }

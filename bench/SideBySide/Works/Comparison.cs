@@ -23,9 +23,11 @@ internal sealed class Comparison(IReadOnlyList<Target> targets, Results results,
 
     internal async Task FailoverAsync()
     {
-        foreach (var target in targets.Where(FailoverWork.Suits))
+        Target[] whole = [.. targets.Where(FailoverWork.Suits)];
+        for (var round = 1; round <= rounds; round++)
         {
-            for (var round = 1; round <= rounds; round++)
+            List<Target> broken = [];
+            foreach (var target in whole)
             {
                 results.Add(FailoverWork.Measure(target));
                 try
@@ -35,9 +37,11 @@ internal sealed class Comparison(IReadOnlyList<Target> targets, Results results,
                 catch (TimeoutException) when (target is not AdvoCacheTarget)
                 {
                     results.Remark(FailoverWork.Name, $"{target.Name} was not whole again after kill {round} of {rounds}, and has no more rounds.");
-                    break;
+                    broken.Add(target);
                 }
             }
+            whole = [.. whole.Except(broken)];
+            _order.Shuffle(whole);
         }
         note(results.Table(FailoverWork.Name));
     }
