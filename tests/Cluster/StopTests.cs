@@ -42,6 +42,31 @@ public sealed class StopTests(ITestOutputHelper output) : ClusterTest(output)
         await AnswersWhatItTook(await Cluster.WaitForFollower());
 
     [Fact]
+    public async Task A_client_that_reads_nothing_holds_up_no_stop_and_loses_its_lock()
+    {
+        const int Writes = 100;
+        var stopping = await Cluster.WaitForFollower();
+        await using var asleep = await RawWebSocket.Open(stopping, Sheet, Password);
+        await asleep.SendText("""{"action":"lock","key":"l"}""");
+        Assert.True((await asleep.Receive()).Json().Succeeded());
+        asleep.StopReading();
+        await using (var writer = await Open(stopping))
+        {
+            // More than its sockets hold, and less than it is cut off for.
+            var value = new string('x', 100_000);
+            for (var i = 0; i < Writes; i++)
+                Assert.True((await writer.Set("k", value)).Succeeded());
+            Assert.False((await writer.Lock("l")).Succeeded());
+        }
+
+        stopping.Terminate();
+        Assert.Equal(0, await stopping.WaitForExit(StopLimit));
+
+        await using var next = await Open(await Cluster.WaitForLeader());
+        Assert.True((await next.Lock("l")).Succeeded());
+    }
+
+    [Fact]
     public async Task The_locks_of_a_stopped_nodes_clients_are_free_when_it_is_gone_and_their_sheet_is_kept()
     {
         var stopping = await Cluster.WaitForFollower();
