@@ -59,11 +59,11 @@ internal sealed class Results
 
     internal string FiguresTable()
     {
-        var text = new StringBuilder("### Other figures\n\n| what | system | median | rounds |\n|---|---|---|---|\n");
+        var text = new StringBuilder("### Other figures\n\n| what | system | median | samples |\n|---|---|---|---|\n");
         foreach (var group in _figures.GroupBy(static figure => (figure.Work, figure.Target, figure.Unit)))
         {
             var (work, target, unit) = group.Key;
-            var (least, most) = (group.Min(static round => round.Figure), group.Max(static round => round.Figure));
+            var (least, most) = (group.Min(static sample => sample.Figure), group.Max(static sample => sample.Figure));
             text.Append(CultureInfo.InvariantCulture, $"| {work} | {target} | {Figure(work, target):N2} {unit} | {group.Count()}, from {least:N2} to {most:N2} |\n");
         }
         return _figures.Count == 0 ? "" : text.ToString();

@@ -21,6 +21,7 @@ internal sealed class Meter(TimeSpan warmUp, TimeSpan counted)
     internal Sample Measure(string work, Target target, LoadRun run, ILoad load, Latencies latencies)
     {
         _ = target.TakePrinted();
+        var counters = KernelCounters.Read();
         using var hiccups = new HiccupMeter();
         run.Run(load, warmUp);
         var (servers, generator) = (target.ProcessorSeconds, ProcessorTime.OfThisProcess);
@@ -39,7 +40,7 @@ internal sealed class Meter(TimeSpan warmUp, TimeSpan counted)
             generator / latencies.Counted.TotalSeconds,
             latencies.Failures)
         {
-            Stall = Stall.In(latencies, hiccups.Stop(), target.TakePrinted()),
+            Stall = Stall.In(latencies, hiccups.Stop(), KernelCounters.Read().Since(counters), target.TakePrinted()),
         };
     }
 
