@@ -1,3 +1,5 @@
+using System.Net.WebSockets;
+using System.Text;
 using AdvoCache.Tests.Support;
 
 namespace AdvoCache.Tests.Conformance.Behaviour;
@@ -31,6 +33,24 @@ public sealed class SlowReaderTests(OneNode one)
         while ((await awake.Broadcast()).Text("key") != "last")
         {
         }
+    }
+
+    [Fact]
+    public async Task Who_is_sent_away_and_sends_on_without_reading_is_cut_off()
+    {
+        await using var owner = await TestClient.Open(one.Node, _sheet, Fresh.Password);
+        using var late = new CancellationTokenSource(Eventually.DefaultTimeout);
+        using var deaf = new ClientWebSocket();
+        await deaf.ConnectAsync(one.Node.WebSocketAddress, late.Token);
+        var wrong = Encoding.UTF8.GetBytes($$"""{"action":"open","sheet":"{{_sheet}}","password":"wrong"}""");
+
+        await Assert.ThrowsAsync<WebSocketException>(async () =>
+        {
+            while (true)
+                await deaf.SendAsync(wrong, WebSocketMessageType.Text, endOfMessage: true, late.Token);
+        });
+
+        Assert.True((await owner.Set("k", 1)).Succeeded());
     }
 
     /// <summary>What it is owed is more than sockets take at once, and it takes longer over it than the node waits for one that does nothing.</summary>
