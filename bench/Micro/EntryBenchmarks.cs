@@ -15,6 +15,7 @@ public class EntryBenchmarks
     private readonly FilledStore _filled = new();
     private readonly Applier _applier;
     private readonly ArrayBufferWriter<byte> _entry = new(Parcel.MaxBytes + 4096);
+    private readonly Parcel _parcel = new(FilledStore.Run);
     private byte[][] _entries = [];
     private int _parcelOffset;
     private int _next;
@@ -40,20 +41,23 @@ public class EntryBenchmarks
         _parcelOffset = EntryCodec.HeaderBytes + reader.Position;
     }
 
-    /// <summary>What the node that takes the requests does, and then the leader: a parcel is new each time.</summary>
+    /// <summary>What the node that takes the requests does, and then the leader: the parcel is used again, as a node's are.</summary>
     [Benchmark]
     public int Encode()
     {
-        var parcel = new Parcel(FilledStore.Run);
+        _parcel.Reset(FilledStore.Run);
         for (var command = 0; command < Commands; command++)
         {
             var set = new Set(_filled.NextKey(), FilledStore.Value, FilledStore.TtlMs);
-            parcel.Add(set, FilledStore.Client, Nobody, ++_request, deadlineMs: 0);
+            _parcel.Add(set, FilledStore.Client, Nobody, ++_request, deadlineMs: 0);
         }
         _entry.ResetWrittenCount();
         EntryCodec.Begin(_entry, _filled.Store.Now);
-        parcel.WriteTo(_entry);
+        _parcel.WriteTo(_entry);
         EntryCodec.End(MemoryMarshal.AsMemory(_entry.WrittenMemory).Span);
+        while (_parcel.TrySettleFirst(_request, out _))
+        {
+        }
         return _entry.WrittenCount;
     }
 
