@@ -20,6 +20,7 @@ internal sealed class ChaosRun(Row row, LabCluster lab, Recording recording, int
     private const int Closer = 1_000;
     /// <summary>On a slow machine the faults may be over before enough was done for the run to count.</summary>
     private static readonly TimeSpan CountLimit = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan OpeningLimit = TimeSpan.FromSeconds(45);
     private static readonly TimeSpan HearingLimit = TimeSpan.FromSeconds(30);
 
     private readonly Arena _arena = new(lab, recording, seed) { Pace = row.Pace };
@@ -40,9 +41,15 @@ internal sealed class ChaosRun(Row row, LabCluster lab, Recording recording, int
         var watchers = Enumerable.Range(Registers + Locks + Expiries + Readings, Watchers).Select(number => new Watcher(_arena, number)).ToArray();
         var observer = new Observer(_arena);
         Task[] watching = [.. watchers.Select(watcher => Task.Run(() => watcher.Run(stopWatch.Token))), Task.Run(() => observer.Run(stopWatch.Token))];
-        Task[] working = [.. Workers().Select(worker => Task.Run(() => worker.Run(stopWork.Token)))];
+        var workers = Workers().ToArray();
+        Task[] working = [.. workers.Select(worker => Task.Run(() => worker.Run(stopWork.Token)))];
         try
         {
+            // A client that the first strike met while it opened the sheet would leave its node, and nobody would ask there.
+            await Eventually.Until(
+                "all clients have opened the sheet",
+                () => workers.All(worker => worker.HasBegun) && watchers.All(watcher => watcher.Heard > 0),
+                OpeningLimit);
             await _battle.WaitForAnswer();
             await new Campaign(_battle, row.Faults, seed, note).Run(row.Strikes);
             await Eventually.Until(

@@ -37,6 +37,14 @@ public sealed class PartitionTests(ITestOutputHelper output) : ChaosTest(output)
     });
 
     [LabFact]
+    public Task Follower_isolated() => Play(new Row("follower isolated", new IsolateFollower())
+    {
+        Full = 60,
+        Sample = 1,
+        Promises = [Promises.Silence((window, operation) => operation.Node == window.Target)],
+    });
+
+    [LabFact]
     public Task Bad_links()
     {
         var worst = new DegradeLinks("loss 20 %", new LinkQuality { Loss = 0.2 }, Hold);

@@ -10,12 +10,13 @@ namespace AdvoCache.Tests.Cluster.Chaos;
 
 /// <summary>
 /// The judges judged: a build that has bugs (configuration "Planted") must not get through. Each bug meets a row that gives it an
-/// opportunity, and the violation must be of the kind that the bug is.
+/// opportunity whatever the seed, and the violation must be of the kind that the bug is.
 /// </summary>
 public sealed class PlantedBugTests(ITestOutputHelper output) : ChaosTest(output)
 {
     [LabFact]
-    public Task Weak_reads() => Catch(Planted.WeakReads, new("weak reads", new Split()) { Full = 10, Sample = 4 }, nameof(Linearizability), nameof(IndexOrder));
+    public Task Weak_reads()
+        => Catch(Planted.WeakReads, new("weak reads", new IsolateFollower()) { Full = 10, Sample = 1 }, nameof(Linearizability), nameof(IndexOrder));
 
     [LabFact]
     public Task A_wiped_log_that_votes() => Catch(Planted.WipedLogVotes, new("wiped log votes", new LoseLog(wipe: true)) { Full = 10, Sample = 2 },

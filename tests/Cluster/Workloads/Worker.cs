@@ -5,6 +5,11 @@ internal abstract class Worker(Arena arena, int number)
 {
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromMilliseconds(50);
 
+    private volatile bool _hasBegun;
+
+    /// <summary>Whether it has ever had the sheet open.</summary>
+    public bool HasBegun => _hasBegun;
+
     protected Arena Arena => arena;
 
     /// <summary>Unique among the clients of a run.</summary>
@@ -27,6 +32,7 @@ internal abstract class Worker(Arena arena, int number)
             {
                 await using (session = await Session.Open(arena, number, node))
                 {
+                    _hasBegun = true;
                     while (!stop.IsCancellationRequested)
                     {
                         await Step(session);
