@@ -38,6 +38,7 @@ SIDE_BY_SIDE = dotnet run --project bench/SideBySide -c Release -- --program pub
 bench: native
 	$(SIDE_BY_SIDE) --works requests half fanout alone disk open garbage memory failover --rounds 9 --seconds 1 --output bench/results/side-by-side.md
 	$(SIDE_BY_SIDE) --works more busy --rounds 5 --seconds 0.5 --output bench/results/more.md
+	$(SIDE_BY_SIDE) --works objects --rounds 5 --seconds 1 --output bench/results/objects.md
 	$(SIDE_BY_SIDE) --works growth --rounds 5 --seconds 0.7 --output bench/results/growth.md
 
 # What it costs a client of the .NET library to follow 10,000 changes a second.
@@ -55,7 +56,7 @@ native:
 # Notes which code runs under load, for the compiler of the native program; after larger changes to the hot path. What was compiled goes: a new profile alone would not renew it.
 profile:
 	rm -rf publish/recorded publish/artifacts
-	dotnet run --project bench/SideBySide -c Release -- --systems "advocache 3" --works requests fanout --rounds 1 --seconds 8 --record publish/recorded
+	dotnet run --project bench/SideBySide -c Release -- --systems "advocache 3" --works requests objects fanout --rounds 1 --seconds 8 --record publish/recorded
 	dotnet run --project bench/Profile -c Release -- src/Host/Host.mibc publish/recorded/*.txt
 
 image:

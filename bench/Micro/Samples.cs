@@ -23,5 +23,8 @@ internal static class Samples
         return Encoding.UTF8.GetBytes(json.ToString());
     }
 
+    /// <summary>A JSON string of so many bytes, without escapes.</summary>
+    internal static byte[] Text(int bytes) => Utf8($"\"{new string('x', bytes - 2)}\"");
+
     internal static byte[] Utf8(FormattableString text) => Encoding.UTF8.GetBytes(FormattableString.Invariant(text));
 }

@@ -25,6 +25,12 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
         new("mixed", 64, 1, 4096), new("mixed", 64, 32, 4096), new("mixed", 1, 1, 4096), new("mixed", 1, 32, 4096),
     ];
 
+    private static readonly RequestWork[] ObjectSets =
+    [
+        new("set", 64, 1, 100) { Objects = true }, new("set", 64, 32, 100) { Objects = true },
+        new("set", 64, 1, 1024) { Objects = true }, new("set", 64, 32, 1024) { Objects = true },
+    ];
+
     private static readonly FanOutWork PacedFanOut = new(100, 1, WritesPerSecond: 50);
     private static readonly FanOutWork[] FanOuts = [new(100, 1), new(100, 32), PacedFanOut];
 
@@ -73,6 +79,8 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
                 comparison.Requests(Requests.Where(work => IsWanted(work.Name)));
             if (works.Contains("more"))
                 comparison.Requests(MoreRequests.Where(work => IsWanted(work.Name)));
+            if (works.Contains("objects"))
+                comparison.Requests(ObjectSets.Where(work => IsWanted(work.Name)));
             if (works.Contains("half"))
                 comparison.HalfLoad(Requests[0]);
             if (works.Contains("busy"))

@@ -7,8 +7,8 @@ namespace AdvoCache.Bench.Dialects;
 internal sealed class AdvoCacheDialect(string sheet) : WebSocketDialect("/ws")
 {
     private static readonly byte[] SetStart = "{\"action\":\"set\",\"key\":\""u8.ToArray();
-    private static readonly byte[] SetMiddle = "\",\"value\":\""u8.ToArray();
-    private static readonly byte[] SetEnd = "\"}"u8.ToArray();
+    private static readonly byte[] SetMiddle = "\",\"value\":"u8.ToArray();
+    private static readonly byte[] SetEnd = "}"u8.ToArray();
     private static readonly byte[] GetStart = "{\"action\":\"get\",\"key\":\""u8.ToArray();
     private static readonly byte[] GetEnd = "\"}"u8.ToArray();
 
@@ -25,11 +25,14 @@ internal sealed class AdvoCacheDialect(string sheet) : WebSocketDialect("/ws")
     internal override void Set(OutBuffer output, int ticket, int key, ReadOnlySpan<byte> value)
     {
         var name = KeyName.Write(key, stackalloc byte[KeyName.MaxBytes]);
-        var start = BeginMessage(output, SetStart.Length + name.Length + SetMiddle.Length + value.Length + SetEnd.Length);
+        var quote = Payload.IsObject(value) ? [] : "\""u8;
+        var start = BeginMessage(output, SetStart.Length + name.Length + SetMiddle.Length + value.Length + (2 * quote.Length) + SetEnd.Length);
         output.Write(SetStart);
         output.Write(name);
         output.Write(SetMiddle);
+        output.Write(quote);
         output.Write(value);
+        output.Write(quote);
         output.Write(SetEnd);
         EndMessage(output, start);
     }

@@ -6,8 +6,8 @@ using System.Text;
 namespace AdvoCache.Bench.Load;
 
 /// <summary>
-/// A value of a given size. It begins with the time at which it was sent, in digits of fixed number, so that whoever hears it knows how
-/// long it took.
+/// A value of a given size: a text, or a JSON object. A text begins with the time at which it was sent, in digits of fixed number, so that
+/// whoever hears it knows how long it took.
 /// </summary>
 internal sealed class Payload
 {
@@ -24,9 +24,34 @@ internal sealed class Payload
         _value.AsSpan(Mark.Length, Digits).Fill((byte)'0');
     }
 
+    private Payload(byte[] value) => _value = value;
+
     internal int Length => _value.Length;
 
     internal ReadOnlySpan<byte> Plain => _value;
+
+    /// <summary>An object of short members of all types, which a server that checks JSON has to walk through. It has no room for a time.</summary>
+    internal static Payload Object(int bytes)
+    {
+        const string Last = "\"rest\":\"\"}";
+        var json = new StringBuilder("{");
+        for (var number = 0; Member(number) is var member && json.Length + member.Length + Last.Length <= bytes; number++)
+            json.Append(member);
+        json.Append(Last);
+        return new(Encoding.ASCII.GetBytes(json.Insert(json.Length - 2, "x", bytes - json.Length).ToString()));
+
+        static string Member(int number) => $"\"field{number}\":" + (number % 5) switch
+        {
+            0 => $"{number * 4_711},",
+            1 => "\"Ada Lovelace\",",
+            2 => "true,",
+            3 => "[\"new\",\"sale\"],",
+            _ => "{\"eur\":19.99,\"was\":null},",
+        };
+    }
+
+    /// <summary>Whether a value is JSON as it stands; a text needs quotes for that.</summary>
+    internal static bool IsObject(ReadOnlySpan<byte> value) => value[0] == '{';
 
     internal ReadOnlySpan<byte> SentAt(long timestamp)
     {

@@ -17,7 +17,10 @@ internal sealed record RequestWork(string Kind, int Connections, int Depth, int 
     /// <summary>Whether all keys are there before it begins; gets need that.</summary>
     internal bool Fills { get; init; } = Kind != "set";
 
-    internal string Name => $"{Kind} {Connections}x{Depth} {(ValueBytes >= 1024 ? $"{ValueBytes / 1024} KiB" : $"{ValueBytes} B")}"
+    /// <summary>Whether the values are JSON objects instead of texts.</summary>
+    internal bool Objects { get; init; }
+
+    internal string Name => $"{Kind} {(Objects ? "objects " : "")}{Connections}x{Depth} {(ValueBytes >= 1024 ? $"{ValueBytes / 1024} KiB" : $"{ValueBytes} B")}"
         + (Keys == UsualKeys ? "" : $", {Keys} keys");
 
     private RequestMix Mix => new(Kind switch { "set" => 100, "get" => 0, _ => 5 }, Keys, Connections);
@@ -38,7 +41,7 @@ internal sealed record RequestWork(string Kind, int Connections, int Depth, int 
         using var run = new LoadRun();
         for (var i = 0; i < Connections; i++)
             run.Open(client => target.Client(_run, client, relay));
-        var payload = new Payload(ValueBytes);
+        var payload = Objects ? Payload.Object(ValueBytes) : new Payload(ValueBytes);
         if (Fills)
             Meter.Fill(run, Mix, payload, relay);
         var load = makeLoad(run, this, payload);
