@@ -14,14 +14,6 @@ internal ref struct JsonSink(IBufferWriter<byte> output)
     private const int LargeBytes = 4096;
     private const int LongestInteger = 20;
 
-    /// What a JSON string may not hold as it is; everything else is sent as it came.
-    private static readonly SearchValues<byte> NeedsEscape = SearchValues.Create(
-    [
-        0x00, 0x01, 0x02, 0x03, 0x04, 0x05, 0x06, 0x07, 0x08, 0x09, 0x0A, 0x0B, 0x0C, 0x0D, 0x0E, 0x0F,
-        0x10, 0x11, 0x12, 0x13, 0x14, 0x15, 0x16, 0x17, 0x18, 0x19, 0x1A, 0x1B, 0x1C, 0x1D, 0x1E, 0x1F,
-        (byte)'"', (byte)'\\',
-    ]);
-
     private Span<byte> _room;
     private int _used;
 
@@ -48,7 +40,7 @@ internal ref struct JsonSink(IBufferWriter<byte> output)
     {
         Raw("\""u8);
         int run;
-        while ((run = text.IndexOfAny(NeedsEscape)) >= 0)
+        while ((run = text.IndexOfAny(JsonSyntax.NotPlain)) >= 0)
         {
             Raw(text[..run]);
             Escape(text[run]);

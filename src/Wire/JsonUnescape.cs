@@ -9,7 +9,7 @@ namespace AdvoCache.Wire;
 /// </summary>
 internal static class JsonUnescape
 {
-    /// <param name="escaped">The inside of a string that a JSON reader has accepted.</param>
+    /// <param name="escaped">The inside of a string that <see cref="JsonSyntax"/> has accepted.</param>
     /// <param name="plain">At least as long as <paramref name="escaped"/>: plain text is never longer.</param>
     /// <param name="length">The bytes written to <paramref name="plain"/>.</param>
     /// <returns>False when an escape stands for half of a surrogate pair.</returns>
@@ -49,7 +49,7 @@ internal static class JsonUnescape
 
     private static char CodeUnit(ReadOnlySpan<byte> escape)
     {
-        // The reader has seen four hexadecimal digits here, so this cannot fail.
+        // Four hexadecimal digits have been seen here, so this cannot fail.
         _ = Utf8Parser.TryParse(escape.Slice(2, 4), out ushort unit, out _, 'x');
         return (char)unit;
     }

@@ -1,71 +1,65 @@
-using System.Text.Json;
-
 namespace AdvoCache.Wire;
 
 /// <content>The fields that AdvoCache added and that are more than one text or number.</content>
 public sealed partial class Request
 {
-    private ReadOnlyMemory<byte> ReadId(ref Utf8JsonReader reader)
+    private ReadOnlyMemory<byte> ReadId(ReadOnlyMemory<byte> json)
     {
-        var isText = reader.TokenType == JsonTokenType.String;
-        // Of any size: it is only ever echoed.
-        var isInteger = reader.TokenType == JsonTokenType.Number && !reader.ValueSpan.ContainsAny(".eE"u8);
-        var id = ReadRaw(ref reader);
-        if (!isText && !isInteger) Refuse("id must be a string or an integer");
+        var id = json.Span;
+        // An integer of any size: it is only ever echoed.
+        if (id[0] != '"' && id.TrimStart((byte)'-').ContainsAnyExceptInRange((byte)'0', (byte)'9')) Refuse("id must be a string or an integer");
         else if (id.Length > MaxIdBytes) Refuse("id must have at most 256 bytes");
-        else return id;
+        else return json;
         return default;
     }
 
-    private void ReadConsistency(ref Utf8JsonReader reader)
+    private void ReadConsistency(ReadOnlyMemory<byte> json)
     {
-        var isText = TryReadText(ref reader, out var consistency);
+        var isText = TryReadText(json, out var consistency);
         Stale = isText && consistency.Span.SequenceEqual("stale"u8);
         if (!Stale && !(isText && consistency.Span.SequenceEqual("linearizable"u8)))
             Refuse("consistency must be \"linearizable\" or \"stale\"");
     }
 
     /// Both members are needed: a fence that by accident guards another key than was meant is worse than a refusal.
-    private void ReadFence(ref Utf8JsonReader reader)
+    private void ReadFence(ReadOnlyMemory<byte> json)
     {
         bool hasKey = false, hasToken = false;
-        if (reader.TokenType != JsonTokenType.StartObject) reader.Skip();
-        else
+        if (json.Span[0] == '{')
         {
-            while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+            var members = new JsonItems(json.Span, 0, MaxDepth);
+            while (members.MoveNext())
             {
-                var field = RequestFields.Named(reader.ValueSpan, reader.ValueIsEscaped);
-                reader.Read();
+                var field = RequestFields.Named(members.Name);
                 if (field == RequestField.Key)
                 {
-                    hasKey = TryReadText(ref reader, out var key);
+                    hasKey = TryReadText(json[members.Value], out var key);
                     FenceKey = key;
                 }
                 else if (field == RequestField.Token)
                 {
-                    hasToken = TryReadInteger(ref reader, out var token);
+                    hasToken = TryReadInteger(json.Span[members.Value], out var token);
                     FenceToken = token;
                 }
-                else reader.Skip();
             }
         }
         HasFence = hasKey && hasToken;
         if (!HasFence) Refuse("fence must be an object with a string key and an integer token");
     }
 
-    private void ReadTouchKeys(ref Utf8JsonReader reader)
+    private void ReadTouchKeys(ReadOnlyMemory<byte> json)
     {
         const string Wrong = "keys must be an array of strings";
         _touchKeys.Clear();
-        if (reader.TokenType != JsonTokenType.StartArray)
+        if (json.Span[0] != '[')
         {
-            reader.Skip();
             Refuse(Wrong);
             return;
         }
-        while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
+        var keys = new JsonItems(json.Span, 0, MaxDepth);
+        while (keys.MoveNext())
         {
-            if (!TryReadText(ref reader, out var key)) Refuse(Wrong);
+            if (!TryReadText(json[keys.Value], out var key)) Refuse(Wrong);
             else if (_touchKeys.Count == MaxTouchKeys) Refuse("keys must have at most 1024 entries");
             else _touchKeys.Add(key);
         }

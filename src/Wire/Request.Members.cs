@@ -1,39 +1,37 @@
-using System.Text.Json;
+using System.Buffers.Text;
 
 namespace AdvoCache.Wire;
 
 /// <content>
 /// Walks the message and fills the request. A wrong type is only noted, never acted on here: the rest must still be read, since
-/// a message that is not JSON at all is that before anything else.
+/// a message that is not JSON at all is that before anything else. Each <c>json</c> is one well-formed value, so its first byte tells its type.
 /// </content>
 public sealed partial class Request
 {
     /// False when the message is not one well-formed object (or null).
-    private bool TryReadMessage()
+    private bool TryReadMessage(ReadOnlyMemory<byte> frame)
     {
-        var reader = new Utf8JsonReader(_frame.Span, Strict);
-        try
+        var message = frame.Span;
+        var start = JsonSyntax.SkipSpace(message, 0);
+        var end = JsonSyntax.Peek(message, start) switch
         {
-            reader.Read();
-            if (reader.TokenType is not (JsonTokenType.StartObject or JsonTokenType.Null)) return false;
-            while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
-            {
-                var field = RequestFields.Named(reader.ValueSpan, reader.ValueIsEscaped);
-                reader.Read();
-                ReadMember(ref reader, field);
-            }
-            // Past the end only white space is left; anything else throws.
-            return !reader.Read();
-        }
-        catch (JsonException)
-        {
-            return false;
-        }
+            (byte)'{' => ReadMembers(frame, start),
+            (byte)'n' => JsonSyntax.SkipValue(message, start, MaxDepth),
+            _ => JsonSyntax.Broken,
+        };
+        return JsonSyntax.SkipSpace(message, end) == message.Length;
     }
 
-    private void ReadMember(ref Utf8JsonReader reader, RequestField field)
+    private int ReadMembers(ReadOnlyMemory<byte> frame, int start)
     {
-        if (reader.TokenType == JsonTokenType.Null)
+        var members = new JsonItems(frame.Span, start, MaxDepth);
+        while (members.MoveNext()) ReadMember(RequestFields.Named(members.Name), frame[members.Value]);
+        return members.End;
+    }
+
+    private void ReadMember(RequestField field, ReadOnlyMemory<byte> json)
+    {
+        if (json.Span[0] == 'n')
         {
             // Null leaves a field as it is, as in Go; a value is set to it.
             if (field == RequestField.Value) Value = default;
@@ -41,90 +39,76 @@ public sealed partial class Request
         }
         switch (field)
         {
-            case RequestField.Action: ActionText = ReadText(ref reader); break;
-            case RequestField.Sheet: Sheet = ReadText(ref reader); break;
-            case RequestField.Password: Password = ReadText(ref reader); break;
-            case RequestField.Key: Key = ReadText(ref reader); break;
-            case RequestField.Value: Value = ReadRaw(ref reader); break;
-            case RequestField.Ttl: TtlSeconds = ReadInteger(ref reader); break;
-            case RequestField.Prefix: Prefix = ReadText(ref reader); break;
-            case RequestField.Suffix: Suffix = ReadText(ref reader); break;
-            case RequestField.Jitter: Jitter = ReadBoolean(ref reader); break;
-            case RequestField.InstanceId: InstanceId = ReadText(ref reader); break;
-            case RequestField.StartedAt: StartedAt = ReadText(ref reader); break;
-            case RequestField.LockTtl: LockTtlSeconds = ReadInteger(ref reader); break;
-            case RequestField.Id: Id = ReadId(ref reader); break;
-            case RequestField.Token: Token = ReadText(ref reader, "token must be a string"); break;
-            case RequestField.IfVersion: IfVersion = ReadInteger(ref reader, "if_version must be an integer"); break;
-            case RequestField.Fence: ReadFence(ref reader); break;
-            case RequestField.WaitMs: WaitMs = ReadInteger(ref reader, "wait_ms must be an integer"); break;
-            case RequestField.Since: Since = ReadInteger(ref reader, "since must be an integer"); break;
-            case RequestField.Epoch: Epoch = ReadText(ref reader, "epoch must be a string"); break;
-            case RequestField.Consistency: ReadConsistency(ref reader); break;
-            case RequestField.Keys: ReadTouchKeys(ref reader); break;
-            case RequestField.IfToken: IfToken = ReadInteger(ref reader, "if_token must be an integer"); break;
-            case RequestField.By: By = ReadInteger(ref reader, "by must be an integer"); break;
-            case RequestField.WithTtl: WithTtl = ReadBoolean(ref reader, "with_ttl must be true or false"); break;
-            case RequestField.Subscribe: Subscribe = ReadBoolean(ref reader, "subscribe must be true or false"); break;
-            case RequestField.Create: Create = ReadBoolean(ref reader, "create must be true or false"); break;
-            case RequestField.Linger: Linger = ReadBoolean(ref reader, "linger must be true or false"); break;
-            default: reader.Skip(); break;
+            case RequestField.Action: ActionText = ReadText(json); break;
+            case RequestField.Sheet: Sheet = ReadText(json); break;
+            case RequestField.Password: Password = ReadText(json); break;
+            case RequestField.Key: Key = ReadText(json); break;
+            case RequestField.Value: Value = json; break;
+            case RequestField.Ttl: TtlSeconds = ReadInteger(json); break;
+            case RequestField.Prefix: Prefix = ReadText(json); break;
+            case RequestField.Suffix: Suffix = ReadText(json); break;
+            case RequestField.Jitter: Jitter = ReadBoolean(json); break;
+            case RequestField.InstanceId: InstanceId = ReadText(json); break;
+            case RequestField.StartedAt: StartedAt = ReadText(json); break;
+            case RequestField.LockTtl: LockTtlSeconds = ReadInteger(json); break;
+            case RequestField.Id: Id = ReadId(json); break;
+            case RequestField.Token: Token = ReadText(json, "token must be a string"); break;
+            case RequestField.IfVersion: IfVersion = ReadInteger(json, "if_version must be an integer"); break;
+            case RequestField.Fence: ReadFence(json); break;
+            case RequestField.WaitMs: WaitMs = ReadInteger(json, "wait_ms must be an integer"); break;
+            case RequestField.Since: Since = ReadInteger(json, "since must be an integer"); break;
+            case RequestField.Epoch: Epoch = ReadText(json, "epoch must be a string"); break;
+            case RequestField.Consistency: ReadConsistency(json); break;
+            case RequestField.Keys: ReadTouchKeys(json); break;
+            case RequestField.IfToken: IfToken = ReadInteger(json, "if_token must be an integer"); break;
+            case RequestField.By: By = ReadInteger(json, "by must be an integer"); break;
+            case RequestField.WithTtl: WithTtl = ReadBoolean(json, "with_ttl must be true or false"); break;
+            case RequestField.Subscribe: Subscribe = ReadBoolean(json, "subscribe must be true or false"); break;
+            case RequestField.Create: Create = ReadBoolean(json, "create must be true or false"); break;
+            case RequestField.Linger: Linger = ReadBoolean(json, "linger must be true or false"); break;
+            default: break;
         }
     }
 
-    /// <param name="reader">At the member's value.</param>
+    /// <param name="json">The member's value.</param>
     /// <param name="problem">What to answer when it is wrong; none for the original fields, where wrong means invalid JSON.</param>
-    private ReadOnlyMemory<byte> ReadText(ref Utf8JsonReader reader, string? problem = null)
+    private ReadOnlyMemory<byte> ReadText(ReadOnlyMemory<byte> json, string? problem = null)
     {
-        if (!TryReadText(ref reader, out var text)) Refuse(problem);
+        if (!TryReadText(json, out var text)) Refuse(problem);
         return text;
     }
 
-    private long ReadInteger(ref Utf8JsonReader reader, string? problem = null)
+    private long ReadInteger(ReadOnlyMemory<byte> json, string? problem = null)
     {
-        if (!TryReadInteger(ref reader, out var integer)) Refuse(problem);
+        if (!TryReadInteger(json.Span, out var integer)) Refuse(problem);
         return integer;
     }
 
-    private bool ReadBoolean(ref Utf8JsonReader reader, string? problem = null)
+    private bool ReadBoolean(ReadOnlyMemory<byte> json, string? problem = null)
     {
-        if (reader.TokenType is JsonTokenType.True or JsonTokenType.False) return reader.TokenType == JsonTokenType.True;
-        reader.Skip();
-        Refuse(problem);
-        return false;
+        if (json.Span[0] is not ((byte)'t' or (byte)'f')) Refuse(problem);
+        return json.Span[0] == 't';
     }
 
-    private ReadOnlyMemory<byte> ReadRaw(ref Utf8JsonReader reader)
-    {
-        var start = (int)reader.TokenStartIndex;
-        reader.Skip();
-        return _frame[start..(int)reader.BytesConsumed];
-    }
-
-    /// Steps over whatever is there, and gives it as plain text if it is a string of whole characters.
-    private bool TryReadText(ref Utf8JsonReader reader, out ReadOnlyMemory<byte> text)
+    /// Gives it as plain text if it is a string of whole characters.
+    private bool TryReadText(ReadOnlyMemory<byte> json, out ReadOnlyMemory<byte> text)
     {
         text = default;
-        if (reader.TokenType != JsonTokenType.String)
-        {
-            reader.Skip();
-            return false;
-        }
-        // The token starts with its quote.
-        text = _frame.Slice((int)reader.TokenStartIndex + 1, reader.ValueSpan.Length);
-        if (!reader.ValueIsEscaped) return true;
+        var quoted = json.Span;
+        if (quoted[0] != '"') return false;
+        text = json[1..^1];
+        if (!quoted.Contains((byte)'\\')) return true;
         var plain = _scratch.Take(text.Length);
         var whole = JsonUnescape.TryUnescape(text.Span, plain.Span, out var length);
         text = plain[..length];
         return whole;
     }
 
-    /// Steps over whatever is there, and gives it if it is an integer literal that fits: not 1.0, not 1e2, not "1".
-    private static bool TryReadInteger(ref Utf8JsonReader reader, out long integer)
+    /// Gives it if it is an integer literal that fits: not 1.0, not 1e2, not "1".
+    private static bool TryReadInteger(ReadOnlySpan<byte> json, out long integer)
     {
+        if (Utf8Parser.TryParse(json, out integer, out var length) && length == json.Length) return true;
         integer = 0;
-        if (reader.TokenType == JsonTokenType.Number) return reader.TryGetInt64(out integer);
-        reader.Skip();
         return false;
     }
 

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using System.Text.Unicode;
 
 namespace AdvoCache.Wire;
@@ -18,16 +17,8 @@ public sealed partial class Request
     /// <summary>The most keys of one <c>touch</c>.</summary>
     public const int MaxTouchKeys = 1024;
 
-    private static readonly JsonReaderOptions Strict = new()
-    {
-        MaxDepth = MaxDepth,
-        CommentHandling = JsonCommentHandling.Disallow,
-        AllowTrailingCommas = false,
-    };
-
     private readonly Scratch _scratch = new();
     private readonly List<ReadOnlyMemory<byte>> _touchKeys = [];
-    private ReadOnlyMemory<byte> _frame;
     private bool _wrongType;
 
     /// <summary>What is wrong, when the outcome is <see cref="ParseOutcome.BadRequest"/>; else null.</summary>
@@ -92,9 +83,8 @@ public sealed partial class Request
     {
         Clear();
         _scratch.Reset();
-        _frame = utf8;
         // The transport checks text frames only; a binary one may hold anything.
-        if (!Utf8.IsValid(utf8.Span) || !TryReadMessage())
+        if (!Utf8.IsValid(utf8.Span) || !TryReadMessage(utf8))
         {
             Clear();
             return ParseOutcome.InvalidJson;
@@ -121,7 +111,6 @@ public sealed partial class Request
     {
         Problem = null;
         _wrongType = false;
-        _frame = default;
         Action = RequestAction.None;
         ActionText = Sheet = Password = Key = Prefix = Suffix = InstanceId = StartedAt = default;
         Value = Id = Token = Epoch = FenceKey = default;

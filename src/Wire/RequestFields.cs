@@ -9,22 +9,18 @@ internal static class RequestFields
     private const int LongestName = 11;
     private const int LongestEscapedName = LongestName * 6;
 
-    /// <param name="name">The name as sent, between its quotes.</param>
-    /// <param name="escaped">Whether it holds escapes; a lone surrogate among them names no field.</param>
-    public static RequestField Named(ReadOnlySpan<byte> name, bool escaped)
-    {
-        if (!escaped) return Named(name);
-        if (name.Length > LongestEscapedName) return RequestField.None;
-        Span<byte> plain = stackalloc byte[LongestEscapedName];
-        return JsonUnescape.TryUnescape(name, plain, out var length) ? Named(plain[..length]) : RequestField.None;
-    }
+    /// <param name="name">The name as sent, between its quotes. With a lone surrogate among its escapes it names no field.</param>
+    public static RequestField Named(ReadOnlySpan<byte> name) => NamedExactly(name) is not RequestField.None and var field ? field : NamedOtherwise(name);
 
-    private static RequestField Named(ReadOnlySpan<byte> name)
+    private static RequestField NamedOtherwise(ReadOnlySpan<byte> name)
     {
-        var field = NamedExactly(name);
+        Span<byte> plain = stackalloc byte[LongestEscapedName];
+        if (name.Length > plain.Length || !JsonUnescape.TryUnescape(name, plain, out var length)) return RequestField.None;
+        plain = plain[..length];
+        var field = NamedExactly(plain);
         if (field != RequestField.None) return field;
         Span<byte> folded = stackalloc byte[LongestName];
-        if (!TryFold(name, folded, out var length)) return RequestField.None;
+        if (!TryFold(plain, folded, out length)) return RequestField.None;
         field = NamedExactly(folded[..length]);
         return field <= RequestField.LastOfOriginal ? field : RequestField.None;
     }

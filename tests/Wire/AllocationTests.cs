@@ -13,6 +13,7 @@ public class AllocationTests
     [InlineData("""{"action":"set","key":"k","value":1,"if_version":7,"fence":{"key":"l\n","token":3}}""")]
     [InlineData("""{"action":"touch","keys":["a","b","c\n"]}""")]
     [InlineData("""{"action":"get","key":5,"id":{}}""")]
+    [InlineData("""{"action":"set","value":[1,""")]
     public void Parsing_allocates_nothing(string json)
     {
         var frame = System.Text.Encoding.UTF8.GetBytes(json);
