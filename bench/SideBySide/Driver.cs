@@ -87,6 +87,8 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
                 comparison.BusyMachine(new("set", 1, 1, 100), Scratch);
             if (works.Contains("fanout"))
                 comparison.FanOut(FanOuts.Where(work => IsWanted(work.Name)));
+            if (works.Contains("interleaved"))
+                await comparison.InterleavedAsync(PacedFanOut);
             if (targets.OfType<AdvoCacheTarget>().FirstOrDefault(static target => target.Nodes > 1) is { } cluster)
             {
                 if (works.Contains("open"))

@@ -3,10 +3,10 @@ using System.Diagnostics;
 namespace AdvoCache.Bench.Load;
 
 /// <summary>
-/// One connection that writes what others hear: either so many a second, or in a closed loop with so many unanswered. It has a thread of its own, as a writer elsewhere
+/// One connection that writes what others hear: either at a pace, or in a closed loop with so many unanswered. It has a thread of its own, as a writer elsewhere
 /// would: behind a hundred hearers on one thread it would wait for them longer than for the server.
 /// </summary>
-internal sealed class FanOutWriter(LoadRun run, FanOutHearers hearers, Payload payload, int keys, int depth, double perSecond) : ILoad
+internal sealed class FanOutWriter(LoadRun run, FanOutHearers hearers, Payload payload, int keys, int depth, Pace? pace) : ILoad
 {
     /// <summary>Writes that not everybody has heard of: a server that answers before it delivers may not run away from its subscribers.</summary>
     private const int MaxUnheard = 512;
@@ -14,7 +14,6 @@ internal sealed class FanOutWriter(LoadRun run, FanOutHearers hearers, Payload p
     private static readonly TimeSpan LookForHearersEvery = TimeSpan.FromMicroseconds(100);
 
     private readonly Connection _connection = run.Connections[0];
-    private readonly Pace? _pace = perSecond > 0 ? new(perSecond) : null;
     private volatile bool _isEnding;
 
     internal long Written { get; private set; }
@@ -30,12 +29,12 @@ internal sealed class FanOutWriter(LoadRun run, FanOutHearers hearers, Payload p
         if (_isEnding)
             return Timeout.InfiniteTimeSpan;
         var now = Stopwatch.GetTimestamp();
-        if (_pace is null)
+        if (pace is null)
             Refill(now);
-        while (_pace?.TryTake(now, out var due) == true)
+        while (pace?.TryTake(now, out var due) == true)
             Set(due);
         _connection.Send(run.Epoll);
-        return _pace?.UntilNext(now) ?? (_connection.Unanswered == 0 ? LookForHearersEvery : Timeout.InfiniteTimeSpan);
+        return pace?.UntilNext(now) ?? (_connection.Unanswered == 0 ? LookForHearersEvery : Timeout.InfiniteTimeSpan);
     }
 
     public void Answered(Connection connection, long ticks, bool succeeded)

@@ -31,6 +31,7 @@ internal static class TargetsTable
         Rate("fan-out to 100, depth 1", Leader, "redis", 1.5);
         Rate("fan-out to 100, depth 32", Leader, "redis", 1.5);
         P99("fan-out to 100, 50 writes/s", Leader, "redis", 1.0);
+        P99("fan-out to 100, 50 writes/s, interleaved", Leader, "redis", 1.0);
         P99("fan-out to 100, 50 writes/s, alone", Leader, "redis", 1.0);
         Compare($"{HalfLoad}: p99 to its p50", HalfLoad, Leader, Leader, static (own, _) => own.P99 / own.P50, 10, atMost: true);
         Rate("set 64x1 100 B", Disk, Leader, 0.25);

@@ -21,6 +21,20 @@ internal sealed class Comparison(IReadOnlyList<Target> targets, Results results,
             Repeat(work.Name, FanOutWork.Suits, target => work.Measure(target, meter));
     }
 
+    /// <summary>A paced fan-out of AdvoCache's builds and Redis, write by write: the machine's speed drifts too much for turns of seconds to tell a few hundredths (docs/adr/0070).</summary>
+    internal async Task InterleavedAsync(FanOutWork work)
+    {
+        var name = $"{work.Name}, interleaved";
+        Target[] compared = [.. targets.Where(static target => target.Name is "advocache 3" or "advocache 3 other" or "advocache 3 env" or "redis")];
+        for (var round = 0; round < rounds; round++)
+        {
+            foreach (var sample in await work.MeasureInterleavedAsync(compared, meter))
+                results.Add(sample with { Work = name });
+            _order.Shuffle(compared);
+        }
+        note(results.Table(name));
+    }
+
     internal async Task FailoverAsync()
     {
         Target[] whole = [.. targets.Where(FailoverWork.Suits)];
