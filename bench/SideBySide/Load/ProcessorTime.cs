@@ -19,6 +19,10 @@ internal static class ProcessorTime
 
     internal static double OfThisProcess => Process.GetCurrentProcess().TotalProcessorTime.TotalSeconds;
 
+    /// <summary>Steal time: seconds in which a processor of this virtual machine had work, and its host ran something else. The 8th figure of the first line.</summary>
+    internal static double Stolen
+        => long.Parse(File.ReadLines("/proc/stat").First().Split(' ', StringSplitOptions.RemoveEmptyEntries)[8], CultureInfo.InvariantCulture) / TicksPerSecond;
+
     /// <summary>Resident megabytes.</summary>
     internal static double ResidentMegabytes(int process)
     {

@@ -44,13 +44,13 @@ internal sealed class Results
         var rows = Medians.Where(sample => sample.Work == work).ToArray();
         var echo = rows.FirstOrDefault(static row => row.Target == "echo");
         var text = new StringBuilder();
-        text.Append(CultureInfo.InvariantCulture, $"### {work}\n\n| system | a second | x echo | p50 ms | p99 ms | servers' CPU us each | generator's share of a core | refused |\n|---|---|---|---|---|---|---|---|\n");
+        text.Append(CultureInfo.InvariantCulture, $"### {work}\n\n| system | a second | x echo | p50 ms | p99 ms | servers' CPU us each | generator's share of a core | stolen | refused |\n|---|---|---|---|---|---|---|---|---|\n");
         foreach (var row in rows)
         {
             var ratio = echo is null ? "" : (row.PerSecond / echo.PerSecond).ToString("F2", CultureInfo.InvariantCulture);
             text.Append(
                 CultureInfo.InvariantCulture,
-                $"| {row.Target} | {row.PerSecond:N0} | {ratio} | {row.P50:F3} | {row.P99:F3} | {row.ServerMicroseconds:F1} | {row.GeneratorShare:P0} | {row.Failures} |\n");
+                $"| {row.Target} | {row.PerSecond:N0} | {ratio} | {row.P50:F3} | {row.P99:F3} | {row.ServerMicroseconds:F1} | {row.GeneratorShare:P0} | {row.StolenShare:P0} | {row.Failures} |\n");
         }
         foreach (var remark in _remarks.Where(remark => remark.Work == work))
             text.Append('\n').Append(remark.Text).Append('\n');

@@ -9,12 +9,12 @@ internal static class StallsTable
 {
     internal static string Of(IEnumerable<Sample> samples)
     {
-        var text = new StringBuilder("### Stalls\n\n| work | system | slowest, ms | hiccup, ms | TCP timeouts | major faults | lines logged |\n|---|---|---|---|---|---|---|\n");
+        var text = new StringBuilder("### Stalls\n\n| work | system | slowest, ms | hiccup, ms | stolen | TCP timeouts | major faults | lines logged |\n|---|---|---|---|---|---|---|---|\n");
         var empty = text.Length;
         foreach (var sample in samples)
         {
             if (sample.Stall is { } stall)
-                text.Append(CultureInfo.InvariantCulture, $"| {sample.Work} | {sample.Target} | {stall.Slowest:F0} | {stall.Hiccup:F0} | {stall.Counted.TcpTimeouts} | {stall.Counted.MajorFaults} | {stall.Printed.Count} |\n");
+                text.Append(CultureInfo.InvariantCulture, $"| {sample.Work} | {sample.Target} | {stall.Slowest:F0} | {stall.Hiccup:F0} | {sample.StolenShare:P0} | {stall.Counted.TcpTimeouts} | {stall.Counted.MajorFaults} | {stall.Printed.Count} |\n");
         }
         return text.Length == empty ? "" : text.ToString();
     }

@@ -24,12 +24,13 @@ internal sealed class Meter(TimeSpan warmUp, TimeSpan counted)
         var counters = KernelCounters.Read();
         using var hiccups = new HiccupMeter();
         run.Run(load, warmUp);
-        var (servers, generator) = (target.ProcessorSeconds, ProcessorTime.OfThisProcess);
+        var (servers, generator, stolen) = (target.ProcessorSeconds, ProcessorTime.OfThisProcess, ProcessorTime.Stolen);
         latencies.Start();
         run.Run(load, counted);
         latencies.Stop();
         servers = target.ProcessorSeconds - servers;
         generator = ProcessorTime.OfThisProcess - generator;
+        stolen = ProcessorTime.Stolen - stolen;
         return new(
             work,
             target.Name,
@@ -40,6 +41,7 @@ internal sealed class Meter(TimeSpan warmUp, TimeSpan counted)
             generator / latencies.Counted.TotalSeconds,
             latencies.Failures)
         {
+            StolenShare = stolen / latencies.Counted.TotalSeconds,
             Stall = Stall.In(latencies, hiccups.Stop(), KernelCounters.Read().Since(counters), target.TakePrinted()),
         };
     }

@@ -12,6 +12,9 @@ namespace AdvoCache.Bench.Works;
 internal sealed record Sample(
     string Work, string Target, double PerSecond, double P50, double P99, double ServerMicroseconds, double GeneratorShare, long Failures)
 {
+    /// <summary>Part of one core that the machine's host kept from it.</summary>
+    internal double StolenShare { get; init; }
+
     internal Stall? Stall { get; init; }
 
     /// <summary>The middle of several, each figure by itself.</summary>
@@ -23,7 +26,10 @@ internal sealed record Sample(
         Middle(samples, static sample => sample.P99),
         Middle(samples, static sample => sample.ServerMicroseconds),
         Middle(samples, static sample => sample.GeneratorShare),
-        samples.Sum(static sample => sample.Failures));
+        samples.Sum(static sample => sample.Failures))
+    {
+        StolenShare = Middle(samples, static sample => sample.StolenShare),
+    };
 
     private static double Middle(IReadOnlyCollection<Sample> samples, Func<Sample, double> figure)
     {
