@@ -21,7 +21,7 @@ internal sealed class Comparison(IReadOnlyList<Target> targets, Results results,
             Repeat(work.Name, FanOutWork.Suits, target => work.Measure(target, meter));
     }
 
-    /// <summary>A paced fan-out of AdvoCache's builds and Redis, write by write: the machine's speed drifts too much for turns of seconds to tell a few hundredths (docs/adr/0070).</summary>
+    /// <summary>A paced fan-out of AdvoCache's builds and Redis, write by write: the machine's speed drifts too much for turns of seconds to tell a few hundredths (docs/adr/0069).</summary>
     internal async Task InterleavedAsync(FanOutWork work)
     {
         var name = $"{work.Name}, interleaved";
