@@ -1,10 +1,10 @@
 namespace AdvoCache.Log;
 
 /// <summary>
-/// Applies committed entries in their order: little at once on the thread that committed it, which saves waking another, and the rest on one
-/// of the pool. Invariant: one thread at a time is in the applier.
+/// Applies committed entries in their order: little at once on the thread that committed it, which saves waking another, and the rest on a
+/// thread of its own. Invariant: one thread at a time is in the applier.
 /// </summary>
-internal sealed class ApplyLoop(IEntryApplier applier, Func<long, StoredEntry> entryAt, long applied)
+internal sealed class ApplyLoop
 {
     /// <summary>Applying so much of small commands takes less than waking another thread, or not much more.</summary>
     internal const int BudgetBytes = 16 * 1024;
@@ -13,13 +13,24 @@ internal sealed class ApplyLoop(IEntryApplier applier, Func<long, StoredEntry> e
     internal const int MaxBytesHere = 128 * 1024;
 
     private readonly Lock _gate = new();
+    private readonly IEntryApplier _applier;
+    private readonly Func<long, StoredEntry> _entryAt;
+    private readonly WorkerThread _worker;
     private readonly IndexWaiters _waiters = new(TaskCreationOptions.None);
     private readonly List<TaskCompletionSource> _reached = [];
     private readonly Queue<TaskCompletionSource> _claims = [];
     private Exception? _failure;
     private bool _isTaken;
-    private long _applied = applied;
-    private long _committed = applied;
+    private long _applied;
+    private long _committed;
+
+    internal ApplyLoop(IEntryApplier applier, Func<long, StoredEntry> entryAt, long applied)
+    {
+        _applier = applier;
+        _entryAt = entryAt;
+        _worker = new("applier", () => Run(here: false));
+        _applied = _committed = applied;
+    }
 
     /// <summary>Called behind each entry, on the thread that applied it.</summary>
     internal Action<long> EntryApplied { get; init; } = static _ => { };
@@ -92,7 +103,7 @@ internal sealed class ApplyLoop(IEntryApplier applier, Func<long, StoredEntry> e
             Volatile.Write(ref _committed, Math.Max(_committed, applied));
         }
         Tell();
-        ThreadPool.UnsafeQueueUserWorkItem(static loop => loop.Run(here: false), this, preferLocal: false);
+        _worker.Wake();
     }
 
     /// <summary>Applies nothing any more and says why to all who wait.</summary>
@@ -133,7 +144,7 @@ internal sealed class ApplyLoop(IEntryApplier applier, Func<long, StoredEntry> e
                 var index = _applied + 1;
                 if (!TryApply(index, here, ref budget))
                 {
-                    ThreadPool.UnsafeQueueUserWorkItem(static loop => loop.Run(here: false), this, preferLocal: false);
+                    _worker.Wake();
                     return;
                 }
                 Volatile.Write(ref _applied, index);
@@ -148,14 +159,14 @@ internal sealed class ApplyLoop(IEntryApplier applier, Func<long, StoredEntry> e
         }
     }
 
-    /// <summary>False: it is for a thread of the pool.</summary>
+    /// <summary>False: it is for the loop's own thread.</summary>
     private bool TryApply(long index, bool here, ref int budget)
     {
-        var entry = entryAt(index);
+        var entry = _entryAt(index);
         if (here && entry.Length > MaxBytesHere)
             return false;
         var payload = entry.Payload;
-        return (!here || applier.IsShort(payload, ref budget)) && applier.TryApply(index, entry.Term, payload, here);
+        return (!here || _applier.IsShort(payload, ref budget)) && _applier.TryApply(index, entry.Term, payload, here);
     }
 
     /// <summary>By whoever is in the applier.</summary>

@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace AdvoCache.Log;
 
 /// <summary>
-/// Puts entries on the medium. In memory (tmpfs) a written file is there at once. On a disk one thread of the pool syncs what has come
+/// Puts entries on the medium. In memory (tmpfs) a written file is there at once. On a disk a thread of its own syncs what has come
 /// together, and what comes meanwhile goes with the next time.
 /// </summary>
 internal sealed class MediumSync
@@ -12,6 +12,7 @@ internal sealed class MediumSync
     private readonly SegmentedLog _entries;
     private readonly Action<Exception> _failed;
     private readonly bool _isMemory;
+    private readonly WorkerThread _worker;
     private readonly IndexWaiters _waiters = new();
     private Exception? _failure;
     private bool _isRunning;
@@ -32,6 +33,7 @@ internal sealed class MediumSync
         _gate = gate;
         _entries = entries;
         _failed = failed;
+        _worker = new("log sync", Run);
         _isMemory = new DriveInfo(directory).DriveFormat is "tmpfs" or "ramfs";
         if (!_isMemory)
         {
@@ -62,7 +64,7 @@ internal sealed class MediumSync
         if (_isRunning || _failure is not null)
             return;
         _isRunning = true;
-        ThreadPool.UnsafeQueueUserWorkItem(static sync => sync.Run(), this, preferLocal: false);
+        _worker.Wake();
     }
 
     /// <summary>The entries behind an index were forgotten, whatever of them is being synced. Under the gate.</summary>

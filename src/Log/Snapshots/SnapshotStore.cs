@@ -112,7 +112,8 @@ internal sealed class SnapshotStore
         StateCopy state;
         lock (Gate)
             state = new(store, new NativeBlocks());
-        _writing = Task.Run(() => Write(state, entry, term));
+        // Not in the pool, where others would wait for it.
+        _writing = Task.Factory.StartNew(() => Write(state, entry, term), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
     /// <summary>

@@ -41,6 +41,22 @@ public sealed class ApplyLoopTests
         Assert.Equal(1, await AppliedHereAsync(3));
     }
 
+    /// <summary>Under load it never runs dry, and what is queued in the pool would wait behind it.</summary>
+    [Fact]
+    public async Task No_thread_of_the_pool_applies()
+    {
+        var inPool = 0;
+        _applier.Holds = _ => inPool += Thread.CurrentThread.IsThreadPoolThread ? 1 : 0;
+        _applier.RefusesHere = static _ => true;
+        Assert.Equal(0, await AppliedHereAsync(1));
+
+        await _loop.ClaimAsync();
+        Commit(2);
+        _loop.Release(1);
+        await _loop.WaitAsync(2, CancellationToken.None);
+        Assert.Equal(0, inPool);
+    }
+
     [Fact]
     public async Task Whoever_waits_hears_of_it_when_it_is_applied()
     {
