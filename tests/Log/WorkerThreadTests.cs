@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using AdvoCache.Log;
 
 namespace AdvoCache.Tests.Log;
@@ -5,7 +6,7 @@ namespace AdvoCache.Tests.Log;
 /// <summary>No wake is lost, wherever the thread is in its life.</summary>
 public sealed class WorkerThreadTests
 {
-    private static readonly TimeSpan Never = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Never = TimeSpan.FromSeconds(20);
 
     [Fact]
     public void A_wake_during_the_work_has_it_done_again_by_the_same_thread()
@@ -34,7 +35,7 @@ public sealed class WorkerThreadTests
     [Fact]
     public void An_idle_thread_ends_and_the_next_wake_has_another()
     {
-        using var threads = new System.Collections.Concurrent.BlockingCollection<Thread>();
+        using var threads = new BlockingCollection<Thread>();
         var worker = new WorkerThread("test", () => threads.Add(Thread.CurrentThread)) { IdleLimit = TimeSpan.Zero };
 
         for (var wake = 0; wake < 2; wake++)
@@ -46,17 +47,23 @@ public sealed class WorkerThreadTests
         Assert.Empty(threads);
     }
 
-    /// <summary>Each wake comes just when the work before it is done, and the thread about to end.</summary>
+    /// <summary>Wakes come at all distances from each other, so that some meet a thread that is about to end. A later wake would make up for a lost one, so they come in pairs.</summary>
     [Fact]
     public void A_wake_that_meets_the_end_of_the_thread_is_not_lost()
     {
         var done = 0;
         var worker = new WorkerThread("test", () => Interlocked.Increment(ref done)) { IdleLimit = TimeSpan.Zero };
 
-        for (var wakes = 1; wakes <= 2_000; wakes++)
+        for (var pair = 0; pair < 1_000; pair++)
         {
             worker.Wake();
-            Assert.True(SpinWait.SpinUntil(() => Volatile.Read(ref done) == wakes, Never));
+            for (var look = 0; look < 200_000 && Volatile.Read(ref done) == 2 * pair; look++)
+            {
+                // Without a pause, or the thread would be gone by the next look.
+            }
+            Thread.SpinWait(pair % 8);
+            worker.Wake();
+            Assert.True(SpinWait.SpinUntil(() => Volatile.Read(ref done) == (2 * pair) + 2, Never));
         }
     }
 }
