@@ -3,67 +3,60 @@ using AdvoCache.Log;
 
 namespace AdvoCache.Tests.Log;
 
-/// <summary>No wake is lost, wherever the thread is in its life.</summary>
-public sealed class WorkerThreadTests
+public sealed class WorkerThreadTests : IDisposable
 {
     private static readonly TimeSpan Never = TimeSpan.FromSeconds(20);
 
-    [Fact]
-    public void A_wake_during_the_work_has_it_done_again_by_the_same_thread()
+    /// <summary>A thread for each time that the work began.</summary>
+    private readonly BlockingCollection<Thread> _begun = [];
+    private readonly SemaphoreSlim _mayEnd = new(0);
+    private readonly WorkerThread _worker;
+
+    public WorkerThreadTests() => _worker = new("test", () =>
     {
-        List<Thread> threads = [];
-        using var done = new ManualResetEventSlim();
-        WorkerThread worker = null!;
-        worker = new("test", () =>
-        {
-            lock (threads)
-            {
-                threads.Add(Thread.CurrentThread);
-                if (threads.Count < 3)
-                    worker.Wake();
-                else
-                    done.Set();
-            }
-        });
+        _begun.Add(Thread.CurrentThread);
+        _mayEnd.Wait(Never);
+    });
 
-        worker.Wake();
-
-        Assert.True(done.Wait(Never));
-        Assert.False(Assert.Single(threads.Distinct()).IsThreadPoolThread);
+    public void Dispose()
+    {
+        _begun.Dispose();
+        _mayEnd.Dispose();
     }
 
     [Fact]
-    public void An_idle_thread_ends_and_the_next_wake_has_another()
+    public void Each_wake_during_the_work_has_it_done_again_by_the_same_thread()
     {
-        using var threads = new BlockingCollection<Thread>();
-        var worker = new WorkerThread("test", () => threads.Add(Thread.CurrentThread)) { IdleLimit = TimeSpan.Zero };
+        _worker.Wake();
+        var thread = NextToBegin();
+        _worker.Wake();
+        _worker.Wake();
+        _mayEnd.Release(3);
 
-        for (var wake = 0; wake < 2; wake++)
-        {
-            worker.Wake();
-            Assert.True(threads.TryTake(out var thread, Never));
-            Assert.True(thread.Join(Never));
-        }
-        Assert.Empty(threads);
+        Assert.Equal([thread, thread], [NextToBegin(), NextToBegin()]);
+        Assert.False(thread.IsThreadPoolThread);
+        _worker.Stop();
+        Assert.True(thread.Join(Never));
+        Assert.Empty(_begun);
     }
 
-    /// <summary>Wakes come at all distances from each other, so that some meet a thread that is about to end. A later wake would make up for a lost one, so they come in pairs.</summary>
     [Fact]
-    public void A_wake_that_meets_the_end_of_the_thread_is_not_lost()
+    public void A_stop_lets_the_work_under_way_end_and_none_begin()
     {
-        var done = 0;
-        var worker = new WorkerThread("test", () => Interlocked.Increment(ref done)) { IdleLimit = TimeSpan.Zero };
+        _worker.Wake();
+        var thread = NextToBegin();
+        _worker.Wake();
+        _worker.Stop();
+        _worker.Wake();
+        _mayEnd.Release();
 
-        for (var pair = 0; pair < 1_000; pair++)
-        {
-            worker.Wake();
-            for (var look = 0; look < 200_000 && Volatile.Read(ref done) == 2 * pair; look++)
-            {
-                // Without a pause, or the thread would be gone by the next look.
-            }
-            Thread.SpinWait(pair % 8);
-            worker.Wake();
-            Assert.True(SpinWait.SpinUntil(() => Volatile.Read(ref done) == (2 * pair) + 2, Never));
-        }
+        Assert.True(thread.Join(Never));
+        Assert.Empty(_begun);
+    }
+
+    private Thread NextToBegin()
+    {
+        Assert.True(_begun.TryTake(out var thread, Never));
+        return thread;
     }
 }

@@ -121,6 +121,14 @@ internal sealed class ApplyLoop
             waiter.TrySetException(failure);
     }
 
+    /// <summary>Fails all who wait, waits for the entry under way, and ends the loop's thread.</summary>
+    internal async Task StopAsync(Exception why)
+    {
+        Fail(why);
+        await ClaimAsync();
+        _worker.Stop();
+    }
+
     private void Run(bool here)
     {
         var budget = BudgetBytes;

@@ -353,8 +353,7 @@ internal sealed class DurableLog : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        _apply.Fail(new ObjectDisposedException(nameof(DurableLog)));
-        await _apply.ClaimAsync();
+        await _apply.StopAsync(new ObjectDisposedException(nameof(DurableLog)));
         Volatile.Write(ref _isTidying, 1); // for good: the files may be another's by then
         try
         {

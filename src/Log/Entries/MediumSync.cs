@@ -11,8 +11,9 @@ internal sealed class MediumSync
     private readonly Lock _gate;
     private readonly SegmentedLog _entries;
     private readonly Action<Exception> _failed;
-    private readonly bool _isMemory;
-    private readonly WorkerThread _worker;
+
+    /// <summary>None in memory.</summary>
+    private readonly WorkerThread? _worker;
     private readonly IndexWaiters _waiters = new();
     private Exception? _failure;
     private bool _isRunning;
@@ -33,9 +34,7 @@ internal sealed class MediumSync
         _gate = gate;
         _entries = entries;
         _failed = failed;
-        _worker = new("log sync", Run);
-        _isMemory = new DriveInfo(directory).DriveFormat is "tmpfs" or "ramfs";
-        if (!_isMemory)
+        if (new DriveInfo(directory).DriveFormat is not ("tmpfs" or "ramfs"))
         {
             // What a sync failed for the system still shows, and counts as clean: only written once more does it get to the medium. That can only be in the last file.
             if (entries.Segments is [.., var last])
@@ -43,6 +42,7 @@ internal sealed class MediumSync
             // A process that was killed may have written what its system has not put on the medium yet.
             foreach (var segment in entries.Segments)
                 Medium.Sync(segment.Handle);
+            _worker = new("log sync", Run);
         }
         _synced = entries.Last;
     }
@@ -56,7 +56,7 @@ internal sealed class MediumSync
     /// <summary>Begins to sync what was written. Under the gate.</summary>
     internal void Begin()
     {
-        if (_isMemory)
+        if (_worker is null)
         {
             SyncedTo(_entries.Written);
             return;
@@ -90,6 +90,7 @@ internal sealed class MediumSync
     internal void Close()
     {
         _isClosed = true;
+        _worker?.Stop();
         foreach (var waiter in _waiters.TakeBehind(long.MinValue))
             waiter.SetCanceled();
     }

@@ -125,6 +125,22 @@ public sealed class ApplyLoopTests
         Assert.Equal([1, 5], _applier.Applied);
     }
 
+    [Fact]
+    public async Task A_stop_fails_who_waits_and_ends_the_thread()
+    {
+        Thread? applying = null;
+        _applier.Holds = _ => applying = Thread.CurrentThread;
+        _applier.RefusesHere = static _ => true;
+        await AppliedHereAsync(1);
+        await Task.Yield(); // off the thread that applies
+        var waiting = _loop.WaitAsync(2, CancellationToken.None);
+
+        await _loop.StopAsync(new ObjectDisposedException("log"));
+
+        await Assert.ThrowsAsync<ObjectDisposedException>(() => waiting);
+        Assert.True(applying!.Join(TimeSpan.FromSeconds(20)));
+    }
+
     /// <summary>Commits so many entries on a thread that is none of the pool; answers how many of them that thread applied.</summary>
     private async Task<int> AppliedHereAsync(int entries)
     {
