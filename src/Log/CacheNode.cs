@@ -186,7 +186,7 @@ public sealed partial class CacheNode : IAsyncDisposable
     /// <summary>Reads the store between two entries. Keep it short: the applier waits.</summary>
     public TResult Read<TArgument, TResult>(TArgument argument, Func<SheetStore, TArgument, TResult> read)
     {
-        lock (_store.Gate)
+        using (_store.Gate.EnterScope())
             return read(_store.Store, argument);
     }
 
@@ -286,7 +286,7 @@ public sealed partial class CacheNode : IAsyncDisposable
     public void GiveUp()
     {
         _reads.Close();
-        lock (_store.Gate)
+        using (_store.Gate.EnterScope())
             _submissions.FailAll();
     }
 
@@ -294,7 +294,7 @@ public sealed partial class CacheNode : IAsyncDisposable
     {
         await _stopping.CancelAsync();
         await Task.WhenAll(_loops);
-        lock (_store.Gate)
+        using (_store.Gate.EnterScope())
             _submissions.FailAll();
         if (_raft is not null)
             await _raft.DisposeAsync();
@@ -406,7 +406,7 @@ public sealed partial class CacheNode : IAsyncDisposable
         while (await timer.WaitForNextTickAsync(token))
         {
             // Under the gate, so that a connection's failures and replies keep the order of its requests.
-            lock (_store.Gate)
+            using (_store.Gate.EnterScope())
                 _submissions.FailOverdue();
             if (!_run.IsAnnounced)
                 Join();

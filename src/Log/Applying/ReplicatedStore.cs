@@ -41,7 +41,7 @@ internal sealed class ReplicatedStore : IEntryApplier, ICommandObserver
     }
 
     /// <summary>Held while the store is changed; hold it to read the store from another thread.</summary>
-    internal Lock Gate { get; }
+    internal FairLock Gate { get; }
 
     internal SheetStore Store => _store;
 
@@ -50,7 +50,7 @@ internal sealed class ReplicatedStore : IEntryApplier, ICommandObserver
     {
         get
         {
-            lock (Gate)
+            using (Gate.EnterScope())
                 return _store.ClusterId;
         }
     }
@@ -101,13 +101,13 @@ internal sealed class ReplicatedStore : IEntryApplier, ICommandObserver
     /// <summary>The state, with the Raft entry and its term that it reaches up to.</summary>
     internal (StateCopy State, long Entry, long Term) Copy()
     {
-        lock (Gate)
+        using (Gate.EnterScope())
             return (new StateCopy(_store, new NativeBlocks()), _reaches.Entry, _reaches.Term);
     }
 
     internal void AddOwnRun(NodeRun run)
     {
-        lock (Gate)
+        using (Gate.EnterScope())
             _ownRuns.Add(run);
     }
 
@@ -117,7 +117,7 @@ internal sealed class ReplicatedStore : IEntryApplier, ICommandObserver
     /// <summary>Answers all that waits for the log, and tells the listener that nothing more will come of it here.</summary>
     internal void CutOff()
     {
-        lock (Gate)
+        using (Gate.EnterScope())
         {
             _submissions.FailAll();
             _listener?.CutOff();
@@ -231,7 +231,7 @@ internal sealed class ReplicatedStore : IEntryApplier, ICommandObserver
 
     private void Install(LoadedSnapshot installed)
     {
-        lock (Gate)
+        using (Gate.EnterScope())
         {
             _store = installed.Store;
             _reaches = (installed.Entry, installed.Term);

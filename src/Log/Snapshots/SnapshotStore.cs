@@ -52,7 +52,7 @@ internal sealed class SnapshotStore
     internal SnapshotFile? Latest => _latest;
 
     /// <summary>Held to read or change the state that snapshots are taken of, and while one is: others borrow from it too.</summary>
-    internal Lock Gate { get; } = new();
+    internal FairLock Gate { get; } = new();
 
     /// <summary>How long the log waits for a snapshot on its way: shorter than an election timeout, in which Raft wants an answer.</summary>
     internal TimeSpan InstallWait { get; init; } = TimeSpan.FromMilliseconds(100);
@@ -110,7 +110,7 @@ internal sealed class SnapshotStore
         _bytesSince = _entriesSince = 0;
         _nextAfter = 1;
         StateCopy state;
-        lock (Gate)
+        using (Gate.EnterScope())
             state = new(store, new NativeBlocks());
         // Not in the pool, where others would wait for it.
         _writing = Task.Factory.StartNew(() => Write(state, entry, term), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);

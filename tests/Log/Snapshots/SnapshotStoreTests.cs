@@ -158,7 +158,7 @@ public sealed class SnapshotStoreTests : IDisposable
     {
         var snapshots = Open();
         var taking = new Thread(() => snapshots.Take(State(1), 10, 3));
-        lock (snapshots.Gate)
+        using (snapshots.Gate.EnterScope())
         {
             taking.Start();
             Assert.True(SpinWait.SpinUntil(() => taking.ThreadState.HasFlag(ThreadState.WaitSleepJoin) || !taking.IsAlive, TimeSpan.FromMinutes(1)));

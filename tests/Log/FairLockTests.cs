@@ -1,0 +1,89 @@
+using AdvoCache.Log;
+
+namespace AdvoCache.Tests.Log;
+
+/// <summary>Each test holds the lock on one thread, so none awaits.</summary>
+public sealed class FairLockTests
+{
+    private static readonly TimeSpan Never = TimeSpan.FromSeconds(20);
+
+    private readonly FairLock _lock = new();
+
+    /// <summary>Several times: an unfair lock too lets a waiter in now and then.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Who_leaves_does_not_get_back_in_before_who_waits(bool triesFirst)
+    {
+        for (var time = 0; time < 20; time++)
+        {
+            var wasIn = false;
+            _lock.Enter();
+            var waiter = Waiting(() => wasIn = true);
+
+            _lock.Exit();
+            if (!(triesFirst && _lock.TryEnter()))
+                _lock.Enter();
+
+            Assert.True(wasIn);
+            _lock.Exit();
+            Assert.True(waiter.Join(Never));
+        }
+    }
+
+    [Fact]
+    public void The_holder_enters_again_while_another_waits()
+    {
+        Thread waiter;
+        using (_lock.EnterScope())
+        {
+            waiter = Waiting(static () => { });
+            Assert.True(_lock.TryEnter());
+            _lock.Exit();
+            _lock.EnterScope().Dispose();
+        }
+        Assert.True(waiter.Join(Never));
+        Assert.True(_lock.TryEnter());
+    }
+
+    [Fact]
+    public void One_thread_at_a_time_is_in_it()
+    {
+        const int Times = 2_000;
+        var count = 0;
+        var threads = Enumerable.Range(0, 4).Select(_ => Started(() =>
+        {
+            for (var time = 0; time < Times; time++)
+            {
+                using (_lock.EnterScope())
+                {
+                    var before = count;
+                    Thread.SpinWait(20);
+                    count = before + 1;
+                }
+            }
+        })).ToList();
+
+        Assert.All(threads, static thread => Assert.True(thread.Join(Never)));
+        Assert.Equal(threads.Count * Times, count);
+    }
+
+    /// <summary>A thread that waits for the lock, which the caller holds.</summary>
+    private Thread Waiting(Action inside)
+    {
+        var waiter = Started(() =>
+        {
+            using (_lock.EnterScope())
+                inside();
+        });
+        Assert.True(SpinWait.SpinUntil(() => _lock.IsAwaited, Never));
+        return waiter;
+    }
+
+    private static Thread Started(ThreadStart run)
+    {
+        var thread = new Thread(run) { IsBackground = true };
+        thread.Start();
+        return thread;
+    }
+}
