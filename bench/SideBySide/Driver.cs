@@ -83,6 +83,8 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
                 comparison.Requests(ObjectSets.Where(work => IsWanted(work.Name)));
             if (works.Contains("half"))
                 comparison.HalfLoad(Requests[0]);
+            if (works.Contains("crowded"))
+                comparison.Crowded(new("get", 3, 1, 100) { Keys = 300 }, perSecond: 1_000, Requests[1]);
             if (works.Contains("busy"))
                 comparison.BusyMachine(new("set", 1, 1, 100), Scratch);
             if (works.Contains("fanout"))

@@ -35,7 +35,26 @@ internal sealed record RequestWork(string Kind, int Connections, int Depth, int 
     internal Sample MeasureSteady(Target target, Meter meter, double perSecond)
         => Measure(target, meter, $"{Name} at half load", (run, work, payload) => new SteadyLoop(run, work.Mix, payload, perSecond));
 
+    /// <summary>Runs, unmeasured, for as long as something else is measured on another thread.</summary>
+    internal Sample RunBeside(Target target, Func<Sample> measure)
+        => Run(target, (run, relay, payload) =>
+        {
+            relay.To = new ClosedLoop(run, Mix, payload, Depth);
+            var measuring = Task.Factory.StartNew(measure, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+            run.Run(relay, Timeout.InfiniteTimeSpan, () => measuring.IsCompleted);
+            return measuring.GetAwaiter().GetResult();
+        });
+
     private Sample Measure(Target target, Meter meter, string name, Func<LoadRun, RequestWork, Payload, IMeasuredLoad> makeLoad)
+        => Run(target, (run, relay, payload) =>
+        {
+            var load = makeLoad(run, this, payload);
+            relay.To = load;
+            return meter.Measure(name, target, run, relay, load.Latencies);
+        });
+
+    /// <summary>Opens the connections and fills the keys for what drives them.</summary>
+    private Sample Run(Target target, Func<LoadRun, RelayLoad, Payload, Sample> drive)
     {
         var relay = new RelayLoad();
         using var run = new LoadRun();
@@ -44,8 +63,6 @@ internal sealed record RequestWork(string Kind, int Connections, int Depth, int 
         var payload = Objects ? Payload.Object(ValueBytes) : new Payload(ValueBytes);
         if (Fills)
             Meter.Fill(run, Mix, payload, relay);
-        var load = makeLoad(run, this, payload);
-        relay.To = load;
-        return meter.Measure(name, target, run, relay, load.Latencies);
+        return drive(run, relay, payload);
     }
 }
