@@ -1,18 +1,25 @@
+using System.Diagnostics;
+
 namespace AdvoCache.Log;
 
 /// <summary>
-/// A reentrant lock that its holder cannot take back while another thread waits. <see cref="Lock"/> allows that for 100 ms, since it saves switches between threads; but a thread that is
-/// out of the lock for microseconds only then keeps all others out for as long (docs/adr/0071). Who has to wait does so inside a turnstile, which all later comers have to pass
-/// (Downey, The Little Book of Semaphores, on readers and writers without starvation). Invariant: nobody gets ahead of the thread in the turnstile. Among those before it there is no order.
+/// A reentrant lock that soon goes to who waits. A running thread may get ahead of a sleeping one, which saves switches between threads. <see cref="Lock"/> allows that for 100 ms, and a thread
+/// that is out of the lock for microseconds only keeps all others out for as long (docs/adr/0071). Here those who have to wait pass a turnstile one by one.
+/// Invariant: nobody gets ahead of a thread that has been in the turnstile for <see cref="Patience"/>. Among those before the turnstile there is no order.
 /// </summary>
 internal sealed class FairLock
 {
+    /// <summary>With none, threads that hold it briefly would take turns at sleeping.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(1);
+
     private readonly Lock _lock = new();
     private readonly Lock _turnstile = new();
-    private volatile bool _isAwaited;
 
-    /// <summary>Whether a thread waits in the turnstile.</summary>
-    internal bool IsAwaited => _isAwaited;
+    /// <summary>When the thread in the turnstile got there, or 0.</summary>
+    private long _awaitedSince;
+
+    /// <summary>Whether a thread has waited so long that it is the next.</summary>
+    internal bool IsOverdue => Volatile.Read(ref _awaitedSince) is not 0 and var since && Stopwatch.GetElapsedTime(since) >= Patience;
 
     /// <summary>Waits for it.</summary>
     internal Scope EnterScope()
@@ -28,14 +35,14 @@ internal sealed class FairLock
             return;
         lock (_turnstile)
         {
-            _isAwaited = true;
+            Volatile.Write(ref _awaitedSince, Stopwatch.GetTimestamp());
             _lock.Enter();
-            _isAwaited = false;
+            Volatile.Write(ref _awaitedSince, 0);
         }
     }
 
-    /// <summary>False: another thread holds it, or waits for it.</summary>
-    internal bool TryEnter() => (!IsAwaited || _lock.IsHeldByCurrentThread) && _lock.TryEnter();
+    /// <summary>False: another thread holds it, or is the next.</summary>
+    internal bool TryEnter() => (!IsOverdue || _lock.IsHeldByCurrentThread) && _lock.TryEnter();
 
     internal void Exit() => _lock.Exit();
 

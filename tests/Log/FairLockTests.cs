@@ -13,7 +13,7 @@ public sealed class FairLockTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Who_leaves_does_not_get_back_in_before_who_waits(bool triesFirst)
+    public void Who_leaves_does_not_get_back_in_before_who_has_waited_long(bool triesFirst)
     {
         for (var time = 0; time < 20; time++)
         {
@@ -68,7 +68,7 @@ public sealed class FairLockTests
         Assert.Equal(threads.Count * Times, count);
     }
 
-    /// <summary>A thread that waits for the lock, which the caller holds.</summary>
+    /// <summary>A thread that has waited long for the lock, which the caller holds.</summary>
     private Thread Waiting(Action inside)
     {
         var waiter = Started(() =>
@@ -76,7 +76,7 @@ public sealed class FairLockTests
             using (_lock.EnterScope())
                 inside();
         });
-        Assert.True(SpinWait.SpinUntil(() => _lock.IsAwaited, Never));
+        Assert.True(SpinWait.SpinUntil(() => _lock.IsOverdue, Never));
         return waiter;
     }
 
