@@ -5,7 +5,7 @@ namespace AdvoCache.Log;
 /// <summary>
 /// A reentrant lock that soon goes to who waits. A running thread may get ahead of a sleeping one, which saves switches between threads. <see cref="Lock"/> allows that for 100 ms, and a thread
 /// that is out of the lock for microseconds only keeps all others out for as long (docs/adr/0071). Here those who have to wait pass a turnstile one by one.
-/// Invariant: nobody gets ahead of a thread that has been in the turnstile for <see cref="Patience"/>. Among those before the turnstile there is no order.
+/// Invariant: nobody gets ahead of a thread that has been in the turnstile for <see cref="Patience"/>. Among those outside the turnstile there is no order.
 /// </summary>
 internal sealed class FairLock
 {
