@@ -29,32 +29,25 @@ internal sealed record RequestWork(string Kind, int Connections, int Depth, int 
         => target.Does(Kind == "set" ? Feature.Requests : Feature.LinearizableReads) || (target is RedisTarget { Name: "redis" } && Kind != "set");
 
     internal Sample Measure(Target target, Meter meter)
-        => Measure(target, meter, Name, static (run, work, payload) => new ClosedLoop(run, work.Mix, payload, work.Depth));
+        => Run(target, Closed, (run, load) => meter.Measure(Name, target, run, load, load.Latencies));
 
     /// <summary>At a given rate instead of as fast as it goes.</summary>
     internal Sample MeasureSteady(Target target, Meter meter, double perSecond)
-        => Measure(target, meter, $"{Name} at half load", (run, work, payload) => new SteadyLoop(run, work.Mix, payload, perSecond));
+        => Run(target, (run, payload) => new SteadyLoop(run, Mix, payload, perSecond), (run, load) => meter.Measure($"{Name} at half load", target, run, load, load.Latencies));
 
     /// <summary>Runs, unmeasured, for as long as something else is measured on another thread.</summary>
     internal Sample RunBeside(Target target, Func<Sample> measure)
-        => Run(target, (run, relay, payload) =>
+        => Run(target, Closed, (run, load) =>
         {
-            relay.To = new ClosedLoop(run, Mix, payload, Depth);
             var measuring = Task.Factory.StartNew(measure, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-            run.Run(relay, Timeout.InfiniteTimeSpan, () => measuring.IsCompleted);
+            run.Run(load, Timeout.InfiniteTimeSpan, () => measuring.IsCompleted);
             return measuring.GetAwaiter().GetResult();
         });
 
-    private Sample Measure(Target target, Meter meter, string name, Func<LoadRun, RequestWork, Payload, IMeasuredLoad> makeLoad)
-        => Run(target, (run, relay, payload) =>
-        {
-            var load = makeLoad(run, this, payload);
-            relay.To = load;
-            return meter.Measure(name, target, run, relay, load.Latencies);
-        });
+    private ClosedLoop Closed(LoadRun run, Payload payload) => new(run, Mix, payload, Depth);
 
-    /// <summary>Opens the connections and fills the keys for what drives them.</summary>
-    private Sample Run(Target target, Func<LoadRun, RelayLoad, Payload, Sample> drive)
+    /// <summary>Opens the connections, fills the keys, and has the load driven.</summary>
+    private Sample Run(Target target, Func<LoadRun, Payload, IMeasuredLoad> makeLoad, Func<LoadRun, IMeasuredLoad, Sample> drive)
     {
         var relay = new RelayLoad();
         using var run = new LoadRun();
@@ -63,6 +56,8 @@ internal sealed record RequestWork(string Kind, int Connections, int Depth, int 
         var payload = Objects ? Payload.Object(ValueBytes) : new Payload(ValueBytes);
         if (Fills)
             Meter.Fill(run, Mix, payload, relay);
-        return drive(run, relay, payload);
+        var load = makeLoad(run, payload);
+        relay.To = load;
+        return drive(run, load);
     }
 }
