@@ -36,7 +36,9 @@ public sealed class EventLoopCountTests
     public async Task Tenants_that_each_wait_for_their_get_have_their_own_answers()
     {
         const int Tenants = 60;
-        await using var cluster = await TestCluster.Start(3, NodeSettings.With(("ADVO_EVENT_LOOPS", "1")));
+        await using var cluster = await TestCluster.Start(3, NodeSettings.With(
+            ("ADVO_EVENT_LOOPS", "1"),
+            ("ADVO_BCRYPT_COST", "4"))); // the last open waits for the hashes of all others: at the usual cost, 10 s and more on a busy machine
         var tenants = await Task.WhenAll(Enumerable.Range(0, Tenants).Select(async number =>
         {
             var client = await TestClient.Open(cluster.Nodes[number % 3], $"sheet{number}", "password");
