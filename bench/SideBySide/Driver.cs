@@ -187,7 +187,11 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
         if (works.Contains("disk"))
             candidates.Add(new AdvoCacheTarget("advocache 3 disk", Program, 3, Placement.Leader, Scratch) { DataDirectory = parsed.GetRequiredValue(options.Disk) });
         if (Host is { } host)
-            candidates.Add(new AdvoCacheTarget("advocache 3 other", host, 3, Placement.Leader, Scratch));
+        {
+            var other = new AdvoCacheTarget("advocache 3 other", host, 3, Placement.Leader, Scratch);
+            candidates.AddRange([other, new AdvoCacheView("advocache 3 other follower", other, Placement.Follower, Scratch),
+                new AdvoCacheView("advocache 3 other spread", other, Placement.Spread, Scratch)]);
+        }
         if (parsed.GetValue(options.Variables) is { Length: > 0 } variables)
         {
             var variant = new AdvoCacheTarget("advocache 3 env", Program, 3, Placement.Leader, Scratch);

@@ -42,7 +42,7 @@ internal sealed class DriverOptions
 
     internal Option<string?> Host { get; } = new("--host")
     {
-        Description = "Another build of the server (its AdvoCache.Host.dll, or a native program): measures three nodes of it beside the others, as \"advocache 3 other\".",
+        Description = "Another build of the server (its AdvoCache.Host.dll, or a native program): measures three nodes of it beside the others, as \"advocache 3 other\", with the clients at the leader, at the followers and spread.",
     };
 
     internal Option<int> Rounds { get; } = new("--rounds") { Description = "How often each is measured; the median counts.", DefaultValueFactory = static _ => 5 };
