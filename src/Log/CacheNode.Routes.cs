@@ -110,7 +110,7 @@ public sealed partial class CacheNode
         {
             await using var link = await OpenLinkAsync(leader, changed);
             using var ended = CancellationTokenSource.CreateLinkedTokenSource(changed, link.Closed);
-            var receiving = link.ReceiveAsync(ended.Token);
+            var receiving = link.ReceiveAsync(entry => _log.CommitBesideSync(link.Term, entry), ended.Token);
             var feeding = FeedAsync(link, leader, ended.Token);
             var gossiping = link.GossipAsync(ended.Token);
             await Task.WhenAny(receiving, feeding, gossiping);

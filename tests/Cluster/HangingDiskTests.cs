@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace AdvoCache.Tests.Cluster;
 
-/// <summary>A leader whose disk does not answer any more, while the others hear from it as ever.</summary>
+/// <summary>Nodes whose disks do not answer any more, while the others hear from them as ever.</summary>
 public sealed class HangingDiskTests(ITestOutputHelper output)
 {
     private const string Sheet = "sheet";
@@ -15,36 +15,73 @@ public sealed class HangingDiskTests(ITestOutputHelper output)
     /// <summary>On a busy machine the followers would else lose their leader by chance.</summary>
     private static readonly ImmutableDictionary<string, string> Variables = NodeSettings.With(("ADVO_ELECTION_TIMEOUT_MS", "1000"));
 
+    private readonly Dictionary<string, HangingDisk> _disks = new(StringComparer.Ordinal);
+
     [LabFact]
-    public async Task A_leader_whose_disk_hangs_lets_another_lead()
+    public Task A_leader_whose_disk_hangs_lets_another_lead() => OnDisks(async cluster =>
+    {
+        var leader = await cluster.WaitForLeader();
+        var follower = await cluster.WaitForFollower();
+        await using var client = await TestClient.Open(follower, Sheet, Password);
+
+        _disks[leader.DataDirectory].Hang();
+        await client.Send(new { action = "set", key = "k", value = "unsure" });
+        await Eventually.Until(
+            "another node leads", async () => await follower.Status() is { Leader: { } name } && name != leader.Name, Patience, () => cluster.Output);
+        await client.Reply();
+        Assert.True((await client.Set("k", "while it hangs")).Succeeded());
+
+        _disks[leader.DataDirectory].GoOn();
+    });
+
+    [LabFact]
+    public Task Reads_do_not_wait_for_the_syncs_of_a_write_under_way() => OnDisks(async cluster =>
+    {
+        var leader = await cluster.WaitForLeader();
+        var follower = await cluster.WaitForFollower();
+        await using var atLeader = await TestClient.Open(leader, Sheet, Password);
+        await using var atFollower = await TestClient.Open(follower, Sheet, Password);
+        await using var writer = await TestClient.Open(leader, Sheet, Password);
+        Assert.True((await writer.Set("k", 1)).Succeeded());
+        await Eventually.Until("both followers have it", () => BothAre(static behind => behind == 0));
+
+        var hanging = cluster.Nodes.Remove(leader).Select(node => _disks[node.DataDirectory]).ToList();
+        hanging.ForEach(static disk => disk.Hang());
+        await writer.Send(new { action = "set", key = "k", value = 2 });
+        await Eventually.Until("both followers are behind", () => BothAre(static behind => behind > 0));
+        await AllRead(1);
+
+        hanging.ForEach(static disk => disk.GoOn());
+        Assert.True((await writer.Reply()).Succeeded());
+        await AllRead(2);
+
+        async Task<bool> BothAre(Func<double, bool> condition)
+            => (await leader.Metrics()).Count(metric => metric.Key.StartsWith("advocache_follower_behind", StringComparison.Ordinal) && condition(metric.Value)) == 2;
+
+        async Task AllRead(int value) => Assert.All(await Task.WhenAll(atLeader.Get("k"), atFollower.Get("k")), reply =>
+        {
+            Assert.True(reply.Succeeded(), reply.ToString());
+            Assert.Equal(value, reply.Number("value"));
+        });
+    });
+
+    private async Task OnDisks(Func<TestCluster, Task> play)
     {
         if (!HangingDisk.IsPossible)
         {
             output.WriteLine("Skipped: there are no loop devices here, on which the test lays its disks.");
             return;
         }
-        var disks = new Dictionary<string, HangingDisk>(StringComparer.Ordinal);
-        await using var cluster = await TestCluster.Start(3, Variables, directory => disks.Add(directory, new(directory)));
+        await using var cluster = await TestCluster.Start(3, Variables, directory => _disks.Add(directory, new(directory)));
         try
         {
-            var leader = await cluster.WaitForLeader();
-            var follower = await cluster.WaitForFollower();
-            await using var client = await TestClient.Open(follower, Sheet, Password);
-
-            disks[leader.DataDirectory].Hang();
-            await client.Send(new { action = "set", key = "k", value = "unsure" });
-            await Eventually.Until(
-                "another node leads", async () => await follower.Status() is { Leader: { } name } && name != leader.Name, Patience, () => cluster.Output);
-            await client.Reply();
-            Assert.True((await client.Set("k", "while it hangs")).Succeeded());
-
-            disks[leader.DataDirectory].GoOn();
+            await play(cluster);
             await cluster.WaitForEqualDigests();
         }
         finally
         {
             output.WriteLine(cluster.Output);
-            foreach (var disk in disks.Values)
+            foreach (var disk in _disks.Values)
                 disk.Dispose();
         }
     }

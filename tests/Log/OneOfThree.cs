@@ -8,6 +8,7 @@ namespace AdvoCache.Tests.Log;
 internal sealed class OneOfThree : IAsyncDisposable
 {
     private readonly ScratchFolder _folder;
+    private readonly ManualResetEventSlim _maySync = new(initialState: true);
 
     private OneOfThree(int loops, string? within)
     {
@@ -16,7 +17,8 @@ internal sealed class OneOfThree : IAsyncDisposable
         Members = MemberDirectory.Open(Options);
         Peers = new(Members, Options.Secret);
         var store = new ReplicatedStore(Submissions, new(_folder.Child("snapshots"), long.MaxValue, Quiet.Logger), new(TimeProvider.System), Quiet.Logger);
-        Log = new(_folder.Child("log"), store, new(static () => long.MaxValue, static () => true, TimeProvider.System, Quiet.Logger), static _ => { }) { Committed = Submissions.Work.Release };
+        var volume = new VolumeGuard(static () => long.MaxValue, static () => true, TimeProvider.System, Quiet.Logger);
+        Log = new(_folder.Child("log"), store, volume, static _ => { }, sync: _ => _maySync.Wait()) { Committed = Submissions.Work.Release };
         Raft = new(Options, RaftListener.Bind(new(Options.RaftBind, Options.RaftPort)), Log, Members.Table, Peers, Quiet.Loggers);
     }
 
@@ -32,9 +34,10 @@ internal sealed class OneOfThree : IAsyncDisposable
 
     internal RaftNode Raft { get; }
 
-    internal static async Task<OneOfThree> OpenAsync(int loops = 0, string? within = null)
+    /// <summary>Its log is in memory, unless it is to be on a disk.</summary>
+    internal static async Task<OneOfThree> OpenAsync(int loops = 0, bool onDisk = false)
     {
-        var node = new OneOfThree(loops, within);
+        var node = new OneOfThree(loops, onDisk ? AppContext.BaseDirectory : null);
         await node.Log.InitializeAsync(CancellationToken.None);
         return node;
     }
@@ -57,6 +60,11 @@ internal sealed class OneOfThree : IAsyncDisposable
         return Eventually.Until("it is synced", () => Log.LastSyncedEntryIndex == index);
     }
 
+    /// <summary>On a disk: no sync ends until <see cref="LetSync"/>.</summary>
+    internal void HoldSyncs() => _maySync.Reset();
+
+    internal void LetSync() => _maySync.Set();
+
     /// <summary>A leadership of the present term, without an election.</summary>
     internal LeaderTerm Lead(CancellationToken leadership = default)
     {
@@ -67,6 +75,7 @@ internal sealed class OneOfThree : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        LetSync();
         await Raft.DisposeAsync();
         await Log.DisposeAsync();
         Options.Loops.Dispose();

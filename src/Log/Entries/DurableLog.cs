@@ -3,6 +3,7 @@ using DotNext.IO;
 using DotNext.IO.Log;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
+using Microsoft.Win32.SafeHandles;
 
 namespace AdvoCache.Log;
 
@@ -33,8 +34,9 @@ internal sealed class DurableLog : IAsyncDisposable
     /// <param name="applier">What committed entries go to. Its snapshot is the one that the log begins behind.</param>
     /// <param name="volume">Says whether there is room.</param>
     /// <param name="failed">Called when this log can keep nothing any more.</param>
+    /// <param name="sync">Puts new entries' file on a disk; <see cref="Medium.Sync(SafeFileHandle)"/> unless it is given.</param>
     /// <exception cref="DamagedLogException">Entries are missing or damaged that were on the medium before.</exception>
-    internal DurableLog(string directory, IEntryApplier applier, VolumeGuard volume, Action<Exception> failed)
+    internal DurableLog(string directory, IEntryApplier applier, VolumeGuard volume, Action<Exception> failed, Action<SafeFileHandle>? sync = null)
     {
         _applier = applier;
         _volume = volume;
@@ -49,7 +51,7 @@ internal sealed class DurableLog : IAsyncDisposable
         if (_entries.Last >= _entries.First && _entries.TermOf(_entries.Last) > Promises.Term)
             throw DamagedLogException.Directory(directory, $"its file of the term and the vote has gone or is damaged: it says term {Promises.Term}, the last entry is of term {_entries.TermOf(_entries.Last)}");
         Medium.SyncDirectory(directory);
-        _sync = new(_gate, _entries, files, Fail);
+        _sync = new(_gate, _entries, files, sync ?? Medium.Sync, Fail);
         _agreed = _entries.Last;
         _startsAt = snapshot?.Index ?? 0;
     }
@@ -96,6 +98,14 @@ internal sealed class DurableLog : IAsyncDisposable
     }
 
     internal long LastCommittedEntryIndex => _apply.Committed;
+
+    /// <summary>
+    /// Of a leader whose first entry is committed: no node has committed more (the read index; Raft thesis, 6.4). With the log in memory a follower may be ahead of it (docs/adr/0055).
+    /// </summary>
+    internal long ReadIndex => IsInMemory ? LastSyncedEntryIndex : LastCommittedEntryIndex;
+
+    /// <summary>Whether what is written is on the medium at once.</summary>
+    internal bool IsInMemory => _sync.IsInMemory;
 
     internal long LastAppliedEntryIndex => _apply.Applied;
 
@@ -230,9 +240,9 @@ internal sealed class DurableLog : IAsyncDisposable
                 var entry = _entries.Get(++last);
                 RaftMessage.Add(frame, entry.Term, entry.Payload.Span);
             }
-            // Entries of earlier terms are not committed by being counted (Raft, 5.4.2).
+            // Entries of earlier terms are not committed by being counted (Raft, 5.4.2). On a disk it would cost reads more than it gains (docs/adr/0072).
             var onBoth = Math.Min(last, _sync.Synced);
-            if (completesMajority && onBoth > committed && _entries.TermOf(onBoth) == term)
+            if (completesMajority && IsInMemory && onBoth > committed && _entries.TermOf(onBoth) == term)
                 RaftMessage.SetCommitted(frame, committed = onBoth);
             return true;
         }
@@ -246,10 +256,10 @@ internal sealed class DurableLog : IAsyncDisposable
     }
 
     /// <summary>
-    /// Marks entries as committed that this node appended as the leader of a term and a majority has. True: <see cref="Apply"/> is to follow. If they are
-    /// not on this node's medium yet, both happen when they are.
+    /// Marks all as committed up to an entry of the leader of a term that a majority has, if this log has that very entry. True: <see cref="Apply"/> is to follow. If it is
+    /// not on this node's medium yet, both happen when it is.
     /// </summary>
-    internal bool TryCommitOwn(long term, long index)
+    internal bool TryCommitInTerm(long term, long index)
     {
         Task synced;
         lock (_gate)
@@ -263,6 +273,16 @@ internal sealed class DurableLog : IAsyncDisposable
             return TryCommit(index);
         _ = CommitSlowAsync(index, synced, CancellationToken.None).AsTask();
         return false;
+    }
+
+    /// <summary>
+    /// For a follower that hears of a commit in another way than by Raft, which it does not listen to while it syncs (docs/adr/0072). At other times nothing is done: a write may
+    /// hold the gate for long then. Hold no lock.
+    /// </summary>
+    internal void CommitBesideSync(long term, long index)
+    {
+        if (_sync.IsRunning && TryCommitInTerm(term, index))
+            Apply();
     }
 
     /// <summary>Applies what is committed, on this thread if it is little. Hold no lock.</summary>

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Microsoft.Win32.SafeHandles;
 
 namespace AdvoCache.Log;
 
@@ -10,13 +11,14 @@ internal sealed class MediumSync
 {
     private readonly Lock _gate;
     private readonly SegmentedLog _entries;
+    private readonly Action<SafeFileHandle> _sync;
     private readonly Action<Exception> _failed;
 
     /// <summary>None in memory.</summary>
     private readonly WorkerThread? _worker;
     private readonly IndexWaiters _waiters = new();
     private Exception? _failure;
-    private bool _isRunning;
+    private volatile bool _isRunning;
     private bool _isClosed;
     private int _cuts;
     private long _synced;
@@ -28,11 +30,13 @@ internal sealed class MediumSync
     /// <param name="gate">Guards the entries.</param>
     /// <param name="entries">The log.</param>
     /// <param name="directory">Of its files.</param>
+    /// <param name="sync">Puts a file with new entries on a disk.</param>
     /// <param name="failed">Called when the medium refuses: what was written before may be lost then too, so nothing may be acknowledged any more.</param>
-    internal MediumSync(Lock gate, SegmentedLog entries, string directory, Action<Exception> failed)
+    internal MediumSync(Lock gate, SegmentedLog entries, string directory, Action<SafeFileHandle> sync, Action<Exception> failed)
     {
         _gate = gate;
         _entries = entries;
+        _sync = sync;
         _failed = failed;
         if (new DriveInfo(directory).DriveFormat is not ("tmpfs" or "ramfs"))
         {
@@ -47,11 +51,19 @@ internal sealed class MediumSync
         _synced = entries.Last;
     }
 
+    internal bool IsInMemory => _worker is null;
+
+    /// <summary>Whether a sync is under way, or about to begin.</summary>
+    internal bool IsRunning => _isRunning;
+
     /// <summary>How long the medium has not answered.</summary>
     internal TimeSpan Waits => Volatile.Read(ref _beganAt) is not 0 and var began ? Stopwatch.GetElapsedTime(began) : TimeSpan.Zero;
 
     /// <summary>The last entry on the medium. Under the gate.</summary>
     internal long Synced => _synced;
+
+    /// <summary>Under the gate.</summary>
+    private bool IsAllSynced => _synced == _entries.Written && _entries.Segments is not [.., { IsDirty: true }];
 
     /// <summary>Begins to sync what was written. Under the gate.</summary>
     internal void Begin()
@@ -61,7 +73,7 @@ internal sealed class MediumSync
             SyncedTo(_entries.Written);
             return;
         }
-        if (_isRunning || _failure is not null)
+        if (_isRunning || _failure is not null || IsAllSynced)
             return;
         _isRunning = true;
         _worker.Wake();
@@ -104,7 +116,7 @@ internal sealed class MediumSync
             int cuts;
             lock (_gate)
             {
-                if (_isClosed || (_synced == _entries.Written && _entries.Segments is not [.., { IsDirty: true }]))
+                if (_isClosed || IsAllSynced)
                 {
                     _isRunning = false;
                     return;
@@ -140,11 +152,11 @@ internal sealed class MediumSync
         }
     }
 
-    private static void Sync(Segment segment)
+    private void Sync(Segment segment)
     {
         try
         {
-            Medium.Sync(segment.Handle);
+            _sync(segment.Handle);
         }
         catch (ObjectDisposedException)
         {

@@ -17,6 +17,7 @@ internal sealed class FollowerSession(LinkSocket link, LeaderTerm term, LinkIntr
         try
         {
             await link.SendAsync(Welcome(lastNumber), token);
+            term.Poll.Add(link, follower.Name);
             _ = GossipAsync(ended.Token);
             while (true)
             {
@@ -34,6 +35,7 @@ internal sealed class FollowerSession(LinkSocket link, LeaderTerm term, LinkIntr
         }
         finally
         {
+            term.Poll.Remove(link);
             term.Leave(link, follower.Name);
             await ended.CancelAsync();
         }
@@ -57,6 +59,9 @@ internal sealed class FollowerSession(LinkSocket link, LeaderTerm term, LinkIntr
                 if (!reader.Failed)
                     _ = ConfirmAsync(request, followersTerm, logger, token);
                 return !reader.Failed;
+            case LinkMessage.Term:
+                var told = reader.Signed();
+                return !reader.Failed && term.Poll.TryHear(link, told);
             case LinkMessage.Touches:
                 term.TakeTouches(reader.Bytes());
                 return !reader.Failed;
@@ -87,7 +92,7 @@ internal sealed class FollowerSession(LinkSocket link, LeaderTerm term, LinkIntr
         }
         try
         {
-            await link.SendAsync(ReadConfirmed(request, entry, term.Now), token);
+            await link.SendAsync(ReadConfirmed(request, entry), token);
         }
         catch (Exception end) when (end is WebSocketException or OperationCanceledException or ObjectDisposedException or InvalidOperationException)
         {
@@ -118,14 +123,15 @@ internal sealed class FollowerSession(LinkSocket link, LeaderTerm term, LinkIntr
         return output.WrittenMemory;
     }
 
-    private static ReadOnlyMemory<byte> ReadConfirmed(ulong request, long entry, Moment now)
+    private ReadOnlyMemory<byte> ReadConfirmed(ulong request, long entry)
     {
         var output = new ArrayBufferWriter<byte>(32);
         var writer = new ByteWriter(output);
         writer.Byte((byte)LinkMessage.ReadConfirmed);
         writer.Unsigned(request);
         writer.Signed(entry);
-        writer.Signed(now.Milliseconds);
+        writer.Signed(term.Now.Milliseconds);
+        writer.Signed(term.Committed);
         return output.WrittenMemory;
     }
 }

@@ -23,6 +23,11 @@ internal sealed class LeaderTerm(
     /// <summary>Cancelled when the leadership ends.</summary>
     internal CancellationToken Leadership { get; } = leadership;
 
+    internal TermPoll Poll { get; } = new(term, replication.IsMajorityWith);
+
+    /// <summary>The last entry that this node knows to be committed.</summary>
+    internal long Committed => log.LastCommittedEntryIndex;
+
     CancellationToken IReadRoute.Closed => Leadership;
 
     /// <summary>Makes a link the current one of its id; answers the number of the last parcel taken from an earlier one.</summary>
@@ -113,10 +118,14 @@ internal sealed class LeaderTerm(
 
     private async ValueTask<long> ConfirmReadAsync(bool hasMajority, CancellationToken token)
     {
-        // The read index (Raft thesis, section 6.4). Not the commit index: a follower may have committed and acknowledged all that is on this medium (docs/adr/0055).
-        var index = log.LastSyncedEntryIndex;
-        if (!hasMajority)
-            await replication.ConfirmAsync(Term).WaitAsync(token);
+        var index = log.ReadIndex;
+        if (!hasMajority && replication.Confirm(Term) is { } round)
+        {
+            // Raft's answers come in order, so behind the syncs of the entries that are on their way.
+            if (!log.IsInMemory && Committed < log.LastEntryIndex)
+                Poll.TryAsk(round);
+            await round.Done.WaitAsync(token);
+        }
         // This node is one of the majority. It has a later term before it votes in that, and may hear of the end of its leadership later.
         if (log.Promises.Term != Term || Leadership.IsCancellationRequested)
             throw new RouteClosedException();

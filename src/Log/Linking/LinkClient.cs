@@ -128,30 +128,45 @@ internal sealed class LinkClient : IReadRoute, IAsyncDisposable
     /// <summary>Tells the leader what this node has to tell, until the link ends.</summary>
     internal Task GossipAsync(CancellationToken token) => _gossip.TellAsync(token);
 
-    /// <summary>Takes the leader's answers until the link ends.</summary>
-    internal async Task ReceiveAsync(CancellationToken token)
+    /// <summary>Takes what the leader says until the link ends.</summary>
+    /// <param name="committed">Called with the leader's last committed entry, before the reads of a confirmation go on.</param>
+    /// <param name="token">Ends it.</param>
+    internal async Task ReceiveAsync(Action<long> committed, CancellationToken token)
     {
         while (await _socket.ReceiveAsync(token) is { IsEmpty: false } message)
-            TakeAnswer(message);
+            Take(message, committed);
     }
 
-    private void TakeAnswer(ReadOnlyMemory<byte> message)
+    private void Take(ReadOnlyMemory<byte> message, Action<long> committed)
     {
         LinkHandshake.ThrowIfRefused(message);
         var reader = new ByteReader(message);
         var kind = (LinkMessage)reader.Byte();
         if (kind == LinkMessage.Gossip)
             _gossip.Take(message.Span);
+        if (kind == LinkMessage.AskTerm)
+            TellTerm();
         if (kind != LinkMessage.ReadConfirmed || !_reads.TryGetValue(reader.Unsigned(), out var read))
             return;
-        var entry = reader.Signed();
-        var now = new Moment(reader.Signed());
+        var (entry, now, leaderCommitted) = (reader.Signed(), new Moment(reader.Signed()), reader.Signed());
         if (!reader.Failed)
+        {
             _clock.Observe(now);
+            committed(leaderCommitted);
+        }
         if (entry < 0 || reader.Failed)
             read.TrySetException(new RouteClosedException());
         else
             read.TrySetResult(entry);
+    }
+
+    private void TellTerm()
+    {
+        var output = new ArrayBufferWriter<byte>(16);
+        var writer = new ByteWriter(output);
+        writer.Byte((byte)LinkMessage.Term);
+        writer.Signed(_ownTerm());
+        _socket.Post(output.WrittenMemory);
     }
 
     private async Task SendTouchedAsync(LinkMessage kind, ulong request, CancellationToken token)

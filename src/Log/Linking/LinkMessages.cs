@@ -24,7 +24,7 @@ internal enum LinkMessage : byte
     /// <summary>Follower: request number, touches, its term.</summary>
     ConfirmRead = 7,
 
-    /// <summary>Leader: request number, Raft entry (negative: could not be confirmed), its reading of cluster time.</summary>
+    /// <summary>Leader: request number, Raft entry (negative: could not be confirmed), its reading of cluster time, its last committed entry.</summary>
     ReadConfirmed = 8,
 
     /// <summary>Follower: touches.</summary>
@@ -53,6 +53,12 @@ internal enum LinkMessage : byte
 
     /// <summary>Leader or follower: fingerprints that it has, 32 bytes each.</summary>
     Gossip = 17,
+
+    /// <summary>Leader: which term is the follower in?</summary>
+    AskTerm = 18,
+
+    /// <summary>Follower: its term after that question came.</summary>
+    Term = 19,
 }
 
 /// <summary>What a node opens a link for.</summary>

@@ -99,6 +99,9 @@ internal sealed class LinkSocket(WebSocket socket) : IDisposable
         }
     }
 
+    /// <summary>Sends a message that nobody changes any more, without waiting. If the link is over it is lost, and who receives from the link says why.</summary>
+    internal void Post(ReadOnlyMemory<byte> message) => _ = PostAsync(message);
+
     /// <summary>Begins to receive the message that <see cref="ReceiveAsync"/> will answer with next.</summary>
     internal void ReceiveAhead(CancellationToken token) => _ahead = ReceiveNextAsync(MaxMessageBytes, token).AsTask();
 
@@ -143,6 +146,18 @@ internal sealed class LinkSocket(WebSocket socket) : IDisposable
         {
             // The other side is gone already.
             socket.Abort();
+        }
+    }
+
+    private async Task PostAsync(ReadOnlyMemory<byte> message)
+    {
+        try
+        {
+            await SendAsync(message, CancellationToken.None);
+        }
+        catch (Exception gone) when (gone is WebSocketException or OperationCanceledException or ObjectDisposedException or InvalidOperationException)
+        {
+            // The link is over.
         }
     }
 

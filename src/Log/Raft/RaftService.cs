@@ -109,6 +109,9 @@ internal sealed class RaftService(RaftNode raft, DurableLog log, string from, Ra
         var committed = 0L;
         while (_taken.TryDequeue(out var taken))
         {
+            // Clients may wait for earlier entries, which need not wait for this one's sync.
+            if (!taken.Synced.IsCompleted)
+                Commit(Math.Min(taken.Committed, log.LastSyncedEntryIndex));
             var isHere = IsOnMedium(taken.Synced);
             Answer(isHere ? taken.Answer : Missed(RaftOutcome.NotNow));
             committed = isHere ? Math.Max(committed, taken.Committed) : committed;

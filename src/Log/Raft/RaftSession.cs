@@ -131,6 +131,8 @@ internal sealed class RaftSession : IDisposable
         {
             if (_followedTerm != term)
                 return false;
+            // A member whose disk hangs is sent no further message, while others confirm one round after the other.
+            _rounds.RemoveAll(static earlier => earlier.Done.IsCompleted);
             _rounds.Add(round);
             if (MayPush)
                 TryPush(answer: null);

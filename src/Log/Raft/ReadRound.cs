@@ -7,6 +7,7 @@ internal sealed class ReadRound(int others, int needed)
     private int _heard;
     private int _missed;
 
+    /// <summary>Completes when a majority has confirmed it, and fails with a <see cref="RouteClosedException"/> when not enough will.</summary>
     internal Task Done => _done.Task;
 
     /// <summary>One has confirmed it. Hold no lock: who waits goes on here.</summary>

@@ -42,7 +42,7 @@ internal sealed class Replication(RaftNode raft, DurableLog log)
         var following = 0;
         foreach (var member in others)
             following += member.Session?.TryPush(term, awaited) is true ? 1 : 0;
-        if (others.Length == 0 && log.TryCommitOwn(term, log.LastEntryIndex))
+        if (others.Length == 0 && log.TryCommitInTerm(term, log.LastEntryIndex))
             log.Apply();
         if (following < Needed(others))
             _ = UrgeAsync();
@@ -58,13 +58,12 @@ internal sealed class Replication(RaftNode raft, DurableLog log)
     /// <summary>To be called when reads at the member of that name wait for an entry.</summary>
     internal void TellReaders(string name, long term, long index) => Find(raft.Others, name)?.Session?.TellReaders(term, index);
 
-    /// <summary>Completes when a majority has confirmed, after this call, that it follows this leader.</summary>
-    /// <exception cref="RouteClosedException">Not enough of them do.</exception>
-    internal Task ConfirmAsync(long term)
+    /// <summary>Asks the others to confirm, after this call, that they follow this leader. None: there are no others.</summary>
+    internal ReadRound? Confirm(long term)
     {
         var others = raft.Others;
         if (others.Length == 0)
-            return Task.CompletedTask;
+            return null;
         var round = new ReadRound(others.Length, Needed(others));
         var asked = 0;
         foreach (var member in others)
@@ -76,7 +75,7 @@ internal sealed class Replication(RaftNode raft, DurableLog log)
         }
         if (asked < Needed(others))
             _ = UrgeAsync();
-        return round.Done;
+        return round;
     }
 
     /// <summary>A member has taken entries of that term. True: there is more to apply.</summary>
@@ -96,7 +95,7 @@ internal sealed class Replication(RaftNode raft, DurableLog log)
             if (having >= Needed(others))
                 agreed = Math.Max(agreed, index);
         }
-        return log.TryCommitOwn(term, agreed);
+        return log.TryCommitInTerm(term, agreed);
     }
 
     /// <summary>How far the others are behind, if this node leads in that term.</summary>

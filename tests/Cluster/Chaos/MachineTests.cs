@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 
 namespace AdvoCache.Tests.Cluster.Chaos;
 
-/// <summary>Machines whose clocks are wrong or whose disks are full.</summary>
+/// <summary>Machines whose clocks are wrong or whose disks are full or take time.</summary>
 public sealed class MachineTests(ITestOutputHelper output) : ChaosTest(output)
 {
     // Room for the log, kept short, so that only the ballast fills it.
@@ -19,6 +19,15 @@ public sealed class MachineTests(ITestOutputHelper output) : ChaosTest(output)
         Full = 60,
         Sample = 4,
         Options = new LabOptions { Clocks = true },
+    });
+
+    /// <summary>Commits and reads go other ways there than with logs in memory, which all other rows have (docs/adr/0072).</summary>
+    [LabFact]
+    public Task Logs_on_a_disk() => Play(new Row("logs on a disk", new KillLeader(), new PauseLeader(), new Split(), new OneWayCut())
+    {
+        Full = 25,
+        Sample = 1,
+        Options = new LabOptions { OnDisk = true },
     });
 
     [LabFact]

@@ -45,7 +45,7 @@ internal sealed class LabCluster : IAsyncDisposable
     {
         NetworkNamespace.ClearLeftovers();
         SmallVolume.ClearLeftovers();
-        var folder = new ScratchFolder();
+        var folder = new ScratchFolder(options.OnDisk ? AppContext.BaseDirectory : null);
         var lab = new LabCluster(options, folder);
         try
         {

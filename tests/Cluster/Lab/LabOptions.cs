@@ -17,6 +17,9 @@ internal sealed record LabOptions
     /// <summary>Give each node a data volume of this size; null: a folder on the machine's own.</summary>
     public int? VolumeMiB { get; init; }
 
+    /// <summary>Have that folder beside the tests' files, where a sync takes time, instead of in memory.</summary>
+    public bool OnDisk { get; init; }
+
     /// <summary>Further settings of all nodes.</summary>
     public ImmutableDictionary<string, string> Variables { get; init; } = ImmutableDictionary<string, string>.Empty;
 }

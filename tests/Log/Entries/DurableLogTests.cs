@@ -221,10 +221,10 @@ public sealed class DurableLogTests : IDisposable
         await using var log = await Open("node");
         await Append(log, first: 1, count: 2, term: 1);
         await log.Promises.UpdateTermAsync(2, resetLastVote: true);
-        Assert.False(log.TryCommitOwn(term: 2, index: 2));
+        Assert.False(log.TryCommitInTerm(term: 2, index: 2));
         Assert.Equal(0, log.LastCommittedEntryIndex);
         await log.ForRaft.AppendAsync(new BinaryLogEntry { Content = Codec.Entries.Of(new Moment(1)), Term = 2 }, CancellationToken.None);
-        Assert.True(log.TryCommitOwn(term: 2, index: 3));
+        Assert.True(log.TryCommitInTerm(term: 2, index: 3));
         Assert.Equal(3, log.LastCommittedEntryIndex);
     }
 

@@ -12,10 +12,12 @@ public sealed class FollowerReadTests : IAsyncLifetime
 
     private readonly CancellationTokenSource _end = new(Eventually.DefaultTimeout);
     private OneOfThree _leader = null!;
+    private LeaderTerm _leading = null!;
     private LinkSocket _served = null!;
     private LinkClient _follower = null!;
     private Task _running = null!;
     private long _followersTerm = Term;
+    private long _toldCommitted = -1;
 
     public async Task InitializeAsync()
     {
@@ -23,9 +25,10 @@ public sealed class FollowerReadTests : IAsyncLifetime
         await _leader.Log.Promises.UpdateTermAsync(Term, resetLastVote: true);
         await SetVotersAsync(_leader.Members.Table);
         (_served, var link) = await LinkPair.OpenAsync();
-        var serving = new FollowerSession(_served, _leader.Lead(), new(LinkPurpose.Follow, "n2", 0, 1), _leader.Peers, new()).RunAsync(Quiet.Logger, _end.Token);
+        _leading = _leader.Lead();
+        var serving = new FollowerSession(_served, _leading, new(LinkPurpose.Follow, "n2", 0, 1), _leader.Peers, new()).RunAsync(Quiet.Logger, _end.Token);
         _follower = await LinkClient.OpenAsync(link, new(), _leader.Members, new(TimeProvider.System), () => _followersTerm, new(), _end.Token);
-        _running = Task.WhenAll(serving, _follower.ReceiveAsync(_end.Token));
+        _running = Task.WhenAll(serving, _follower.ReceiveAsync(committed => _toldCommitted = committed, _end.Token));
     }
 
     public async Task DisposeAsync()
@@ -44,6 +47,16 @@ public sealed class FollowerReadTests : IAsyncLifetime
 
         Assert.Equal(1, await ReadAsync());
         Assert.Equal(0, _leader.Log.LastCommittedEntryIndex);
+    }
+
+    [Fact]
+    public async Task It_knows_what_the_leader_has_committed_before_its_read_goes_on()
+    {
+        await _leader.AppendSyncedAsync();
+        await _leader.AppendSyncedAsync();
+        await _leader.Log.CommitAsync(1, _end.Token);
+
+        Assert.Equal((2, 1), (await ReadAsync(), _toldCommitted));
     }
 
     [Fact]
@@ -81,6 +94,23 @@ public sealed class FollowerReadTests : IAsyncLifetime
         await SetVotersAsync(others.Aggregate(table, static (table, name) => table.With(table.Members[0] with { Name = name })));
 
         await Assert.ThrowsAsync<RouteClosedException>(ReadAsync);
+    }
+
+    [Theory]
+    [InlineData(Term, true)]
+    [InlineData(Term + 1, false)]
+    public async Task A_follower_that_is_asked_tells_the_term_that_it_is_in_then(long term, bool confirms)
+    {
+        await ReadAsync();
+        _followersTerm = term;
+        var round = new ReadRound(others: 2, needed: 1);
+
+        Assert.True(_leading.Poll.TryAsk(round));
+
+        // The follower has answered when it hears the end of the first read, and the leader has heard that before the second.
+        for (var i = 0; i < 2; i++)
+            await ((Task)ReadAsync()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        Assert.Equal(confirms, round.Done.IsCompletedSuccessfully);
     }
 
     private Task<long> ReadAsync() => _follower.ConfirmReadAsync(_end.Token).AsTask();

@@ -44,15 +44,41 @@ public sealed class FollowerCommitTests
         Assert.Equal((2, 2), Send(leader.Log));
     }
 
-    /// <summary>The leader sends while it syncs. After a power cut the follower would be alone with what it has acknowledged.</summary>
+    /// <summary>Or reads would have to wait for the followers' syncs (docs/adr/0072).</summary>
     [Fact]
-    public async Task What_is_not_on_the_leaders_disk_yet_is_not_committed()
+    public async Task A_leader_on_a_disk_lets_nobody_commit_before_it_and_reads_wait_for_no_more()
     {
-        await using var leader = await OneOfThree.OpenAsync(within: AppContext.BaseDirectory);
-        for (var i = 0; i < 100; i++)
+        await using var leader = await OneOfThree.OpenAsync(onDisk: true);
+        await leader.AppendSyncedAsync();
+        await leader.AppendSyncedAsync();
+        leader.HoldSyncs();
+        leader.Append();
+        await leader.Log.CommitAsync(1, CancellationToken.None);
+
+        Assert.Equal((3, 1), Send(leader.Log));
+        Assert.Equal(1, await leader.Lead().ConfirmReadAsync(CancellationToken.None));
+    }
+
+    [Fact]
+    public async Task While_it_syncs_a_follower_commits_what_it_has_of_the_leaders_entries_on_its_disk()
+    {
+        await using var follower = await OneOfThree.OpenAsync(onDisk: true);
+        await follower.AppendSyncedAsync();
+        follower.HoldSyncs();
+        follower.Append();
+
+        Assert.Equal(0, CommittedAfter(term: 1, index: 1));
+        Assert.Equal(0, CommittedAfter(term: 0, index: 3));
+        Assert.Equal(0, CommittedAfter(term: 0, index: 2));
+        Assert.Equal(1, CommittedAfter(term: 0, index: 1));
+        Assert.Equal(1, follower.Log.LastAppliedEntryIndex);
+        follower.LetSync();
+        await Eventually.Until("the second is applied", () => follower.Log.LastAppliedEntryIndex == 2);
+
+        long CommittedAfter(long term, long index)
         {
-            leader.Append();
-            Assert.InRange(Send(leader.Log).Committed, 0, leader.Log.LastSyncedEntryIndex);
+            follower.Log.CommitBesideSync(term, index);
+            return follower.Log.LastCommittedEntryIndex;
         }
     }
 

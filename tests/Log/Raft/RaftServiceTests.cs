@@ -16,7 +16,7 @@ public sealed class RaftServiceTests : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        _node = await OneOfThree.OpenAsync();
+        _node = await OneOfThree.OpenAsync(onDisk: true);
         _node.Raft.SetVoters(_node.Members.Table);
         (_leader, var follower) = ConnectedPair.Open();
         var service = new RaftService(_node.Raft, _node.Log, "n2", follower);
@@ -26,6 +26,7 @@ public sealed class RaftServiceTests : IAsyncLifetime
 
     public async Task DisposeAsync()
     {
+        _node.LetSync();
         _leader.Dispose();
         _service.Join();
         await _node.DisposeAsync();
@@ -47,6 +48,23 @@ public sealed class RaftServiceTests : IAsyncLifetime
         Assert.Equal((RaftOutcome.Accepted, 3), Hear());
         Assert.Equal((RaftOutcome.Refused, 0), Hear());
         Assert.Equal((RaftOutcome.Accepted, 4), Hear());
+    }
+
+    [Fact]
+    public async Task What_is_on_the_disk_is_committed_while_the_entry_that_tells_of_it_is_synced()
+    {
+        const long Term = 1_000;
+        _leader.Send(Append(Term, after: 0, afterTerm: 0));
+        Assert.Equal((RaftOutcome.Accepted, 1), Hear());
+        _node.HoldSyncs();
+
+        _leader.Send(Append(Term, after: 1, Term, committed: 2));
+
+        await Eventually.Until("the first is applied", () => _node.Log.LastAppliedEntryIndex > 0);
+        Assert.Equal(1, _node.Log.LastCommittedEntryIndex);
+        _node.LetSync();
+        Assert.Equal((RaftOutcome.Accepted, 2), Hear());
+        await Eventually.Until("the second is applied", () => _node.Log.LastAppliedEntryIndex == 2);
     }
 
     /// <summary>Or the node would stand for election under a leader that has nothing to say but its heartbeats.</summary>
@@ -78,7 +96,8 @@ public sealed class RaftServiceTests : IAsyncLifetime
         return since;
     }
 
-    private static byte[] Append(long term, long after, long afterTerm) => Frame(new(RaftRequest.Append, term, after, afterTerm, Committed: 0), Codec.Entries.Of(new Moment(1)));
+    private static byte[] Append(long term, long after, long afterTerm, long committed = 0)
+        => Frame(new(RaftRequest.Append, term, after, afterTerm, committed), Codec.Entries.Of(new Moment(1)));
 
     private static byte[] Frame(in RaftMessage message, byte[]? entry = null)
     {

@@ -74,7 +74,7 @@ public abstract class RaftSessionTests(int loops) : IAsyncLifetime
             Assert.True(_session.TryPush(0, awaited: 1));
             _ = Take();
         }
-        Assert.True(Log.TryCommitOwn(term: 0, 1));
+        Assert.True(Log.TryCommitInTerm(term: 0, 1));
         Answer(last: 1);
 
         Assert.True(_member.TryRead(out var news));
@@ -99,6 +99,26 @@ public abstract class RaftSessionTests(int loops) : IAsyncLifetime
         Assert.Equal((RaftRequest.Tell, 1L), (news.Kind, news.Committed));
     }
 
+    /// <summary>One whose disk hangs says for ever that the leader is to wait.</summary>
+    [Fact]
+    public async Task Reads_that_others_have_confirmed_are_not_kept_for_a_member_that_answers_nothing()
+    {
+        await FollowFromFarAwayAsync(term: 0);
+        var reads = Enumerable.Range(0, 1_000).Select(_ => ConfirmedByAnother()).ToList();
+
+        GC.Collect();
+
+        Assert.InRange(reads.Count(static read => read.IsAlive), 0, RaftSession.MaxInFlight + 1);
+
+        WeakReference ConfirmedByAnother()
+        {
+            var read = new ReadRound(others: 2, needed: 1);
+            Assert.True(_session.TryConfirm(0, read));
+            read.Hear();
+            return new(read);
+        }
+    }
+
     [Fact]
     public async Task A_member_is_near_once_it_follows()
     {
@@ -117,7 +137,7 @@ public abstract class RaftSessionTests(int loops) : IAsyncLifetime
             Propose();
             Assert.True(_session.TryPush(0));
             Answer(Take());
-            if (Log.TryCommitOwn(term: 0, index))
+            if (Log.TryCommitInTerm(term: 0, index))
                 Log.Apply();
             await Log.WaitForApplyAsync(index, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.ContinueOnCapturedContext);
             _session.Tell(0);
