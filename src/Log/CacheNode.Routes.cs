@@ -62,7 +62,7 @@ public sealed partial class CacheNode
             await proposer.BeginTermAsync(
                 _members.IsRecovering ? _store.ClusterId : ClusterId.None, ended.Token);
             _submissions.TakeBack(lastReceived: 0);
-            var leading = new LeaderTerm(_log, raft.Replication, term, _store.AppliedEntry, proposer, Clock, _touched, ended.Token);
+            var leading = new LeaderTerm(_log, raft.Replication, term, _store.AppliedEntry, proposer, Clock, _touched, _options.NodeLostAfter, ended.Token);
             Leading = leading;
             _unlinkedSince = null;
             await HearFollowersAsync(leading, raft.Members.Count / 2, ended.Token);

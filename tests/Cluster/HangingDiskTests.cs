@@ -65,6 +65,22 @@ public sealed class HangingDiskTests(ITestOutputHelper output)
         });
     });
 
+    /// <summary>They still answer the leader, and reads need no disk.</summary>
+    [LabFact]
+    public Task A_cluster_whose_followers_take_no_entries_does_not_stay_ready() => OnDisks(async cluster =>
+    {
+        var leader = await cluster.WaitForLeader();
+        await using var writer = await TestClient.Open(leader, Sheet, Password);
+        var hanging = cluster.Nodes.Remove(leader).Select(node => _disks[node.DataDirectory]).ToList();
+
+        hanging.ForEach(static disk => disk.Hang());
+        await writer.Send(new { action = "set", key = "k", value = "unsure" });
+
+        Assert.True(await writer.Ended(2 * Patience));
+        Assert.Equal(0, (await leader.Metrics())["advocache_ready"]);
+        hanging.ForEach(static disk => disk.GoOn());
+    });
+
     private async Task OnDisks(Func<TestCluster, Task> play)
     {
         if (!HangingDisk.IsPossible)

@@ -7,18 +7,17 @@ namespace AdvoCache.Tests.Log;
 /// <summary>The log and Raft of n1, one of three members. Nobody plays the others unless a test does.</summary>
 internal sealed class OneOfThree : IAsyncDisposable
 {
-    private readonly ScratchFolder _folder;
+    private readonly ScratchFolder _folder = new();
     private readonly ManualResetEventSlim _maySync = new(initialState: true);
 
-    private OneOfThree(int loops, string? within)
+    private OneOfThree(int loops, bool onDisk)
     {
-        _folder = new(within);
         Options = OptionsOf("n1", _folder.Path) with { Loops = new(loops) };
         Members = MemberDirectory.Open(Options);
         Peers = new(Members, Options.Secret);
         var store = new ReplicatedStore(Submissions, new(_folder.Child("snapshots"), long.MaxValue, Quiet.Logger), new(TimeProvider.System), Quiet.Logger);
         var volume = new VolumeGuard(static () => long.MaxValue, static () => true, TimeProvider.System, Quiet.Logger);
-        Log = new(_folder.Child("log"), store, volume, static _ => { }, sync: _ => _maySync.Wait()) { Committed = Submissions.Work.Release };
+        Log = new(_folder.Child("log"), store, volume, static _ => { }, onDisk ? _ => _maySync.Wait() : null) { Committed = Submissions.Work.Release };
         Raft = new(Options, RaftListener.Bind(new(Options.RaftBind, Options.RaftPort)), Log, Members.Table, Peers, Quiet.Loggers);
     }
 
@@ -34,10 +33,10 @@ internal sealed class OneOfThree : IAsyncDisposable
 
     internal RaftNode Raft { get; }
 
-    /// <summary>Its log is in memory, unless it is to be on a disk.</summary>
+    /// <summary>Its log is in memory, but may behave as one on a disk.</summary>
     internal static async Task<OneOfThree> OpenAsync(int loops = 0, bool onDisk = false)
     {
-        var node = new OneOfThree(loops, onDisk ? AppContext.BaseDirectory : null);
+        var node = new OneOfThree(loops, onDisk);
         await node.Log.InitializeAsync(CancellationToken.None);
         return node;
     }
@@ -66,11 +65,11 @@ internal sealed class OneOfThree : IAsyncDisposable
     internal void LetSync() => _maySync.Set();
 
     /// <summary>A leadership of the present term, without an election.</summary>
-    internal LeaderTerm Lead(CancellationToken leadership = default)
+    internal LeaderTerm Lead(TimeSpan? patience = null, CancellationToken leadership = default)
     {
         var clock = new ClusterClock(TimeProvider.System);
         var proposer = new Proposer(Log, Raft.Replication, Raft.Term, Submissions, new(), clock, static () => new(1), Quiet.Logger);
-        return new(Log, Raft.Replication, Raft.Term, firstEntry: 0, proposer, clock, new(), leadership);
+        return new(Log, Raft.Replication, Raft.Term, firstEntry: 0, proposer, clock, new(), patience ?? TimeSpan.MaxValue, leadership);
     }
 
     public async ValueTask DisposeAsync()

@@ -27,14 +27,16 @@ internal sealed class DurableLog : IAsyncDisposable
     private Exception? _failure;
     private long _agreed;
     private long _startsAt;
+    private long _commitAwaitedSince;
     private int _isTidying;
+    private int _isCommittingBeside;
 
     /// <summary>Opens the log in a directory.</summary>
     /// <param name="directory">Of this log alone.</param>
     /// <param name="applier">What committed entries go to. Its snapshot is the one that the log begins behind.</param>
     /// <param name="volume">Says whether there is room.</param>
     /// <param name="failed">Called when this log can keep nothing any more.</param>
-    /// <param name="sync">Puts new entries' file on a disk; <see cref="Medium.Sync(SafeFileHandle)"/> unless it is given.</param>
+    /// <param name="sync">See <see cref="MediumSync"/>.</param>
     /// <exception cref="DamagedLogException">Entries are missing or damaged that were on the medium before.</exception>
     internal DurableLog(string directory, IEntryApplier applier, VolumeGuard volume, Action<Exception> failed, Action<SafeFileHandle>? sync = null)
     {
@@ -51,7 +53,7 @@ internal sealed class DurableLog : IAsyncDisposable
         if (_entries.Last >= _entries.First && _entries.TermOf(_entries.Last) > Promises.Term)
             throw DamagedLogException.Directory(directory, $"its file of the term and the vote has gone or is damaged: it says term {Promises.Term}, the last entry is of term {_entries.TermOf(_entries.Last)}");
         Medium.SyncDirectory(directory);
-        _sync = new(_gate, _entries, files, sync ?? Medium.Sync, Fail);
+        _sync = new(_gate, _entries, files, Fail, sync);
         _agreed = _entries.Last;
         _startsAt = snapshot?.Index ?? 0;
     }
@@ -111,6 +113,9 @@ internal sealed class DurableLog : IAsyncDisposable
 
     /// <summary>How long the medium has not answered.</summary>
     internal TimeSpan WaitsForMedium => _sync.Waits;
+
+    /// <summary>Of a leader with entries that are not committed: how long none has been.</summary>
+    internal TimeSpan WaitsForCommit => TimeSpan.FromMilliseconds(Environment.TickCount64 - Volatile.Read(ref _commitAwaitedSince));
 
     /// <summary>Applies what is known to be committed.</summary>
     internal async Task InitializeAsync(CancellationToken token)
@@ -222,7 +227,7 @@ internal sealed class DurableLog : IAsyncDisposable
     /// <param name="term">That this node leads in.</param>
     /// <param name="after">The entry before those to send.</param>
     /// <param name="maxBytes">With so much there come no more; one may be larger. 0: none.</param>
-    /// <param name="completesMajority">The follower and this node are a majority, so what is on this medium is committed as soon as it is on that one (docs/adr/0055).</param>
+    /// <param name="completesMajority">The follower and this node are a majority, so what a log in memory has is committed as soon as it is on that medium (docs/adr/0055).</param>
     /// <param name="last">The last entry in the message, or <paramref name="after"/>.</param>
     /// <param name="committed">What is committed when the follower has taken the message.</param>
     internal bool TryWriteMessage(
@@ -276,13 +281,13 @@ internal sealed class DurableLog : IAsyncDisposable
     }
 
     /// <summary>
-    /// For a follower that hears of a commit in another way than by Raft, which it does not listen to while it syncs (docs/adr/0072). At other times nothing is done: a write may
-    /// hold the gate for long then. Hold no lock.
+    /// For a follower that hears of a commit in another way than by Raft, which it does not listen to while it syncs (docs/adr/0072). It never waits, as a write may hold the gate
+    /// for long; and it may do nothing, as Raft brings the same news later.
     /// </summary>
     internal void CommitBesideSync(long term, long index)
     {
-        if (_sync.IsRunning && TryCommitInTerm(term, index))
-            Apply();
+        if (index > LastCommittedEntryIndex && _sync.IsRunning && Interlocked.Exchange(ref _isCommittingBeside, 1) == 0)
+            ThreadPool.UnsafeQueueUserWorkItem(static told => told.Log.CommitBeside(told.Term, told.Index), (Log: this, Term: term, Index: index), preferLocal: false);
     }
 
     /// <summary>Applies what is committed, on this thread if it is little. Hold no lock.</summary>
@@ -403,6 +408,8 @@ internal sealed class DurableLog : IAsyncDisposable
     private long AppendHere(long term, ReadOnlySpan<byte> payload)
     {
         ThrowIfFailed();
+        if (LastCommittedEntryIndex == _entries.Last)
+            Volatile.Write(ref _commitAwaitedSince, Environment.TickCount64);
         try
         {
             _entries.Append(term, payload, LastCommittedEntryIndex, _apply.Applied);
@@ -478,10 +485,19 @@ internal sealed class DurableLog : IAsyncDisposable
         return Math.Max(0, index - before);
     }
 
+    private void CommitBeside(long term, long index)
+    {
+        var commits = TryCommitInTerm(term, index);
+        Volatile.Write(ref _isCommittingBeside, 0);
+        if (commits)
+            Apply();
+    }
+
     private bool TryCommit(long index)
     {
         if (!_apply.TryCommit(index))
             return false;
+        Volatile.Write(ref _commitAwaitedSince, Environment.TickCount64);
         Committed(index);
         return true;
     }

@@ -30,15 +30,15 @@ internal sealed class MediumSync
     /// <param name="gate">Guards the entries.</param>
     /// <param name="entries">The log.</param>
     /// <param name="directory">Of its files.</param>
-    /// <param name="sync">Puts a file with new entries on a disk.</param>
     /// <param name="failed">Called when the medium refuses: what was written before may be lost then too, so nothing may be acknowledged any more.</param>
-    internal MediumSync(Lock gate, SegmentedLog entries, string directory, Action<SafeFileHandle> sync, Action<Exception> failed)
+    /// <param name="sync">Stands in for a disk: it is called for each file with new entries, wherever that lies.</param>
+    internal MediumSync(Lock gate, SegmentedLog entries, string directory, Action<Exception> failed, Action<SafeFileHandle>? sync = null)
     {
         _gate = gate;
         _entries = entries;
-        _sync = sync;
+        _sync = sync ?? Medium.Sync;
         _failed = failed;
-        if (new DriveInfo(directory).DriveFormat is not ("tmpfs" or "ramfs"))
+        if (sync is not null || new DriveInfo(directory).DriveFormat is not ("tmpfs" or "ramfs"))
         {
             // What a sync failed for the system still shows, and counts as clean: only written once more does it get to the medium. That can only be in the last file.
             if (entries.Segments is [.., var last])

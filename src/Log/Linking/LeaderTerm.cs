@@ -8,7 +8,7 @@ namespace AdvoCache.Log;
 /// </summary>
 internal sealed class LeaderTerm(
     DurableLog log, Replication replication, long term, long firstEntry, Proposer proposer, ClusterClock clock, TouchedEntries touched,
-    CancellationToken leadership) : IReadRoute
+    TimeSpan patience, CancellationToken leadership) : IReadRoute
 {
     private readonly System.Threading.Lock _gate = new();
     private readonly Dictionary<ulong, TakenParcels> _taken = [];
@@ -118,7 +118,8 @@ internal sealed class LeaderTerm(
 
     private async ValueTask<long> ConfirmReadAsync(bool hasMajority, CancellationToken token)
     {
-        var index = log.ReadIndex;
+        // Confirmed reads keep nodes ready, and their clients writing. So they end too when no majority has taken an entry for long.
+        var index = log.WaitsForCommit < patience ? log.ReadIndex : log.LastSyncedEntryIndex;
         if (!hasMajority && replication.Confirm(Term) is { } round)
         {
             // Raft's answers come in order, so behind the syncs of the entries that are on their way.

@@ -109,9 +109,9 @@ internal sealed class RaftService(RaftNode raft, DurableLog log, string from, Ra
         var committed = 0L;
         while (_taken.TryDequeue(out var taken))
         {
-            // Clients may wait for earlier entries, which need not wait for this one's sync.
-            if (!taken.Synced.IsCompleted)
-                Commit(Math.Min(taken.Committed, log.LastSyncedEntryIndex));
+            // Earlier entries need not wait for this one's sync, unless they are of an earlier term: it may be this one that commits them (Raft, 5.4.2).
+            if (!taken.Synced.IsCompleted && log.TryCommitInTerm(taken.Answer.Term, Math.Min(taken.Committed, log.LastSyncedEntryIndex)))
+                log.Apply();
             var isHere = IsOnMedium(taken.Synced);
             Answer(isHere ? taken.Answer : Missed(RaftOutcome.NotNow));
             committed = isHere ? Math.Max(committed, taken.Committed) : committed;

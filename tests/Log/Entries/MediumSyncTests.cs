@@ -14,7 +14,7 @@ public sealed class MediumSyncTests : IDisposable
     public MediumSyncTests()
     {
         _log = new(_folder.Child("log"), snapshotIndex: 0, snapshotTerm: 0, static failure => Assert.Fail(failure.Message));
-        _sync = new(_gate, _log, _folder.Child("log"), Medium.Sync, static failure => Assert.Fail(failure.Message));
+        _sync = new(_gate, _log, _folder.Child("log"), static failure => Assert.Fail(failure.Message));
     }
 
     public void Dispose()

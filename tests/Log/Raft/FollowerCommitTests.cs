@@ -60,26 +60,44 @@ public sealed class FollowerCommitTests
     }
 
     [Fact]
+    public async Task Once_a_commit_takes_too_long_reads_wait_for_it_but_a_pause_before_its_entry_does_not_count()
+    {
+        await using var leader = await OneOfThree.OpenAsync(onDisk: true);
+        await leader.AppendSyncedAsync();
+        await leader.Log.CommitAsync(1, CancellationToken.None);
+        var patience = TimeSpan.FromMilliseconds(100);
+        await Eventually.Until("there was a pause", () => leader.Log.WaitsForCommit > patience);
+
+        var before = Environment.TickCount64;
+        await leader.AppendSyncedAsync();
+        Assert.InRange(leader.Log.WaitsForCommit.TotalMilliseconds, 0, Environment.TickCount64 - before);
+
+        await Eventually.Until("it takes too long", () => leader.Log.WaitsForCommit > patience);
+        await leader.AppendSyncedAsync();
+        Assert.Equal(3, await leader.Lead(patience).ConfirmReadAsync(CancellationToken.None));
+
+        before = Environment.TickCount64;
+        await leader.Log.CommitAsync(2, CancellationToken.None);
+        Assert.InRange(leader.Log.WaitsForCommit.TotalMilliseconds, 0, Environment.TickCount64 - before);
+    }
+
+    [Fact]
     public async Task While_it_syncs_a_follower_commits_what_it_has_of_the_leaders_entries_on_its_disk()
     {
         await using var follower = await OneOfThree.OpenAsync(onDisk: true);
         await follower.AppendSyncedAsync();
+        await follower.AppendSyncedAsync();
         follower.HoldSyncs();
         follower.Append();
 
-        Assert.Equal(0, CommittedAfter(term: 1, index: 1));
-        Assert.Equal(0, CommittedAfter(term: 0, index: 3));
-        Assert.Equal(0, CommittedAfter(term: 0, index: 2));
-        Assert.Equal(1, CommittedAfter(term: 0, index: 1));
-        Assert.Equal(1, follower.Log.LastAppliedEntryIndex);
-        follower.LetSync();
-        await Eventually.Until("the second is applied", () => follower.Log.LastAppliedEntryIndex == 2);
-
-        long CommittedAfter(long term, long index)
+        follower.Log.CommitBesideSync(term: 1, index: 2);
+        await Eventually.Until("the first is applied", () =>
         {
-            follower.Log.CommitBesideSync(term, index);
-            return follower.Log.LastCommittedEntryIndex;
-        }
+            follower.Log.CommitBesideSync(term: 0, index: 1);
+            return follower.Log.LastAppliedEntryIndex > 0;
+        });
+
+        Assert.Equal(1, follower.Log.LastCommittedEntryIndex);
     }
 
     /// <summary>With no others, the leadership is confirmed at once and without a commit: as by a follower that is behind.</summary>
@@ -89,7 +107,7 @@ public sealed class FollowerCommitTests
         await using var leader = await OneOfThree.OpenAsync();
         using var leadership = new CancellationTokenSource();
         await leader.AppendSyncedAsync();
-        IReadRoute route = leader.Lead(leadership.Token);
+        IReadRoute route = leader.Lead(leadership: leadership.Token);
 
         Assert.Equal(1, await route.ConfirmReadAsync(CancellationToken.None));
         Assert.Equal(leadership.Token, route.Closed);

@@ -67,6 +67,24 @@ public sealed class RaftServiceTests : IAsyncLifetime
         await Eventually.Until("the second is applied", () => _node.Log.LastAppliedEntryIndex == 2);
     }
 
+    /// <summary>A leader in memory counts on the entry that it sends. If a power cut takes that, another leader may replace the one before it (Raft, figure 8).</summary>
+    [Fact]
+    public async Task An_entry_of_an_earlier_term_is_not_committed_before_one_of_this_is_on_the_disk()
+    {
+        const long Term = 1_000;
+        _leader.Send(Append(Term - 2, after: 0, afterTerm: 0));
+        Assert.Equal((RaftOutcome.Accepted, 1), Hear());
+        _node.HoldSyncs();
+
+        _leader.Send(Append(Term, after: 1, Term - 2, committed: 2));
+
+        Assert.True(_leader.TryRead(out var frame));
+        Assert.Equal(RaftOutcome.Wait, RaftAnswer.Read(frame.Span).Outcome);
+        Assert.Equal(0, _node.Log.LastCommittedEntryIndex);
+        _node.LetSync();
+        await Eventually.Until("both are applied", () => _node.Log.LastAppliedEntryIndex == 2);
+    }
+
     /// <summary>Or the node would stand for election under a leader that has nothing to say but its heartbeats.</summary>
     /// <param name="isSlowToFollow">As when the new term goes to a busy disk.</param>
     [Theory]
