@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Net.Sockets;
 using AdvoCache.Log;
 using AdvoCache.Tests.Log.Raft;
@@ -121,16 +122,16 @@ public sealed class LoopStreamTests : IDisposable
     public async Task Who_always_has_more_to_read_leaves_the_loop_to_the_others()
     {
         const int Bytes = 1000;
-        var counting = CountReadsOnLoopAsync();
+        using var buffer = new WatchedByte();
+        var reading = ReadAllAsync(buffer.Memory);
         await _far.SendAsync(new byte[Bytes]);
-        Assert.InRange(await counting.WaitAsync(Patience), 1, LoopStream.MaxReadsAtOnce + 1);
+        await reading.WaitAsync(Patience);
+        Assert.InRange(buffer.ReadsOnLoop, 1, LoopStream.MaxReadsAtOnce + 1);
 
-        async Task<int> CountReadsOnLoopAsync()
+        async Task ReadAllAsync(Memory<byte> into)
         {
-            var onLoop = 0;
-            for (var read = 0; read < Bytes; onLoop += EventLoop.IsCurrent ? 1 : 0)
-                read += await _stream.ReadAsync(_buffer.AsMemory(0, 1)).ConfigureAwait(false);
-            return onLoop;
+            for (var read = 0; read < Bytes;)
+                read += await _stream.ReadAsync(into).ConfigureAwait(false);
         }
     }
 
@@ -146,4 +147,26 @@ public sealed class LoopStreamTests : IDisposable
     }
 
     private Task<int> ReadAsync(CancellationToken token = default) => _stream.ReadAsync(_buffer, token).AsTask().WaitAsync(Patience, CancellationToken.None);
+
+    /// <summary>Counts where it is read into. Where the reader goes on tells less: the pool may be through with a read before the loop has come to await it.</summary>
+    private sealed class WatchedByte : MemoryManager<byte>
+    {
+        private readonly byte[] _byte = new byte[1];
+
+        internal int ReadsOnLoop { get; private set; }
+
+        public override Span<byte> GetSpan()
+        {
+            ReadsOnLoop += EventLoop.IsCurrent ? 1 : 0;
+            return _byte;
+        }
+
+        public override MemoryHandle Pin(int elementIndex = 0) => throw new NotSupportedException();
+
+        public override void Unpin() => throw new NotSupportedException();
+
+        protected override void Dispose(bool disposing)
+        {
+        }
+    }
 }
