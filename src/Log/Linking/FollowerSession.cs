@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace AdvoCache.Log;
 
-/// <summary>The leader's side of one follower's link: takes its parcels, confirms its reads, notes what it knows of the members, gossips.</summary>
+/// <summary>The leader's side of one follower's link: takes its parcels, confirms its reads, hears its term, notes what it knows of the members, gossips.</summary>
 internal sealed class FollowerSession(LinkSocket link, LeaderTerm term, LinkIntroduction follower, RaftPeers peers, GossipSet gossip)
 {
     private readonly GossipLink _gossip = new(gossip, link);

@@ -6,7 +6,7 @@ using AdvoCache.Core;
 namespace AdvoCache.Log;
 
 /// <summary>
-/// A follower's end of a node link: sends its parcels to the leader, asks it to confirm reads and gossips with it. It lives as long as the leader leads;
+/// A follower's end of a node link: sends its parcels to the leader, asks it to confirm reads, tells it its term and gossips with it. It lives as long as the leader leads;
 /// when it ends, what was sent stays in the submission queue until the log tells what became of it.
 /// </summary>
 internal sealed class LinkClient : IReadRoute, IAsyncDisposable
