@@ -183,7 +183,7 @@ public sealed partial class CacheNode
             using var ended = CancellationTokenSource.CreateLinkedTokenSource(token, link.Closed);
             await link.SendTouchesAsync(ended.Token);
         }
-        catch (Exception end) when (end is WebSocketException or ObjectDisposedException or InvalidOperationException or OperationCanceledException)
+        catch (Exception end) when (LinkSocket.IsOver(end))
         {
             _logger.LinkEnded(end.Message);
         }

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Net.WebSockets;
 using AdvoCache.Core;
 using Microsoft.Extensions.Logging;
 
@@ -94,7 +93,7 @@ internal sealed class FollowerSession(LinkSocket link, LeaderTerm term, LinkIntr
         {
             await link.SendAsync(ReadConfirmed(request, entry), token);
         }
-        catch (Exception end) when (end is WebSocketException or OperationCanceledException or ObjectDisposedException or InvalidOperationException)
+        catch (Exception end) when (LinkSocket.IsOver(end))
         {
             logger.LinkEnded(end.Message);
         }
@@ -106,7 +105,7 @@ internal sealed class FollowerSession(LinkSocket link, LeaderTerm term, LinkIntr
         {
             await _gossip.TellAsync(ended);
         }
-        catch (Exception end) when (end is WebSocketException or OperationCanceledException or ObjectDisposedException or InvalidOperationException)
+        catch (Exception end) when (LinkSocket.IsOver(end))
         {
             // The link is over, and who receives from it says why.
         }

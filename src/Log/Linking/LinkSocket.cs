@@ -43,6 +43,9 @@ internal sealed class LinkSocket(WebSocket socket) : IDisposable
     /// <summary>Whether no part of a message has come for a while.</summary>
     internal bool IsSilent => Environment.TickCount64 - Volatile.Read(ref _heardAt) > SilenceMs;
 
+    /// <summary>Whether a send failed only because the link has ended, or its sender was cancelled.</summary>
+    internal static bool IsOver(Exception failure) => failure is WebSocketException or OperationCanceledException or ObjectDisposedException or InvalidOperationException;
+
     /// <summary>Opens a link to another node and introduces this one. One of the loops serves it, if any are given.</summary>
     /// <exception cref="WebSocketException">The other side cannot be reached, or does not answer.</exception>
     /// <exception cref="InvalidDataException">The other side speaks another form.</exception>
@@ -155,7 +158,7 @@ internal sealed class LinkSocket(WebSocket socket) : IDisposable
         {
             await SendAsync(message, CancellationToken.None);
         }
-        catch (Exception gone) when (gone is WebSocketException or OperationCanceledException or ObjectDisposedException or InvalidOperationException)
+        catch (Exception gone) when (IsOver(gone))
         {
             // The link is over.
         }

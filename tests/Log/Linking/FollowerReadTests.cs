@@ -50,21 +50,21 @@ public sealed class FollowerReadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task It_knows_what_the_leader_has_committed_before_its_read_goes_on()
+    public async Task The_same_holds_of_two_voters()
+    {
+        await SetVotersAsync(_leader.Members.Table.Without("n3"));
+
+        Assert.Equal(0, await ReadAsync());
+    }
+
+    [Fact]
+    public async Task A_follower_knows_what_the_leader_has_committed_before_its_read_goes_on()
     {
         await _leader.AppendSyncedAsync();
         await _leader.AppendSyncedAsync();
         await _leader.Log.CommitAsync(1, _end.Token);
 
         Assert.Equal((2, 1), (await ReadAsync(), _toldCommitted));
-    }
-
-    [Fact]
-    public async Task The_same_holds_of_two_voters()
-    {
-        await SetVotersAsync(_leader.Members.Table.Without("n3"));
-
-        Assert.Equal(0, await ReadAsync());
     }
 
     [Fact]
