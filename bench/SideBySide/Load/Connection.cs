@@ -23,6 +23,9 @@ internal sealed class Connection(int number, Dialect dialect, IPEndPoint server,
 
     internal int Unanswered => _nextTicket - _oldest - _answeredEarly;
 
+    /// <summary>The timestamp of the last read, which is that of all its messages: to ask the clock for each would cost more than to parse it.</summary>
+    internal long ReceivedAt { get; private set; }
+
     internal void Open(Epoll epoll)
     {
         _socket.ReceiveTimeout = 10_000;
@@ -61,6 +64,7 @@ internal sealed class Connection(int number, Dialect dialect, IPEndPoint server,
             throw new IOException($"The server closed connection {number}.");
         if (count < 0)
             return;
+        ReceivedAt = Stopwatch.GetTimestamp();
         _received += count;
         var read = dialect.Read(_input.AsSpan(0, _received), _output, this);
         _received -= read;
@@ -75,7 +79,7 @@ internal sealed class Connection(int number, Dialect dialect, IPEndPoint server,
         if (ticket < 0)
             ticket = _oldest;
         var slot = ticket % Ring;
-        load.Answered(this, Stopwatch.GetTimestamp() - _askedAt[slot], succeeded);
+        load.Answered(this, ReceivedAt - _askedAt[slot], succeeded);
         _askedAt[slot] = 0;
         if (ticket != _oldest)
         {

@@ -21,10 +21,9 @@ internal sealed class FanOutHearers(int count) : ILoad
 
     public void Heard(Connection connection, ReadOnlySpan<byte> message)
     {
-        var age = Payload.Age(message);
-        if (age < 0)
+        if (!Payload.TryReadTime(message, out var sentAt))
             return;
         Volatile.Write(ref _heard, _heard + 1);
-        Deliveries.Add(age);
+        Deliveries.Add(connection.ReceivedAt - sentAt);
     }
 }

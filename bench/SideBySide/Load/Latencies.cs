@@ -11,7 +11,10 @@ internal sealed class Latencies
     private readonly LongHistogram _nanoseconds = new(60_000_000_000, 3);
     private long _since;
 
-    internal long Count => _nanoseconds.TotalCount;
+    /// <summary>What was sent together and read together took the same time. It goes into the histogram as one, which is slow for millions a second.</summary>
+    private (long Ticks, long Times) _run;
+
+    internal long Count => _nanoseconds.TotalCount + _run.Times;
 
     internal long Failures { get; private set; }
 
@@ -23,6 +26,7 @@ internal sealed class Latencies
     internal void Start()
     {
         _nanoseconds.Reset();
+        _run = default;
         Failures = 0;
         _since = Stopwatch.GetTimestamp();
         IsCounting = true;
@@ -32,17 +36,27 @@ internal sealed class Latencies
     {
         Counted = Stopwatch.GetElapsedTime(_since);
         IsCounting = false;
+        EndRun();
     }
 
     internal void Add(long ticks, bool succeeded = true)
     {
         if (!IsCounting)
             return;
-        _nanoseconds.RecordValue(Math.Clamp((long)(ticks * NanosecondsPerTick), 1, 59_000_000_000));
+        if (ticks != _run.Ticks)
+            EndRun();
+        _run = (ticks, _run.Times + 1);
         if (!succeeded)
             Failures++;
     }
 
-    /// <summary>In milliseconds.</summary>
+    /// <summary>In milliseconds; after <see cref="Stop"/>.</summary>
     internal double Percentile(double percent) => Count == 0 ? double.NaN : _nanoseconds.GetValueAtPercentile(percent) / 1e6;
+
+    private void EndRun()
+    {
+        if (_run.Times > 0)
+            _nanoseconds.RecordValueWithCount(Math.Clamp((long)(_run.Ticks * NanosecondsPerTick), 1, 59_000_000_000), _run.Times);
+        _run = default;
+    }
 }

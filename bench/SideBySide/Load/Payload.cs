@@ -1,18 +1,20 @@
-using System.Buffers.Text;
-using System.Diagnostics;
-using System.Globalization;
+using System.Buffers.Binary;
 using System.Text;
 
 namespace AdvoCache.Bench.Load;
 
 /// <summary>
-/// A value of a given size: a text, or a JSON object. A text begins with the time at which it was sent, in digits of fixed number, so that
+/// A value of a given size: a text, or a JSON object. A text begins with the time at which it was sent, so that
 /// whoever hears it knows how long it took.
 /// </summary>
+/// <remarks>
+/// The time is a mark and 16 letters from a to p: the lower halves of its bytes, then the upper ones. To parse decimal digits took a sixth of a busy subscriber's time.
+/// </remarks>
 internal sealed class Payload
 {
-    private const int Digits = 19;
-    private static readonly byte[] Mark = "t="u8.ToArray();
+    private const byte Mark = (byte)'=';
+    private const long HalfBytes = 0x0F0F_0F0F_0F0F_0F0F;
+    private const long AllA = 0x6161_6161_6161_6161;
 
     private readonly byte[] _value;
 
@@ -20,8 +22,8 @@ internal sealed class Payload
     {
         _value = new byte[bytes];
         _value.AsSpan().Fill((byte)'x');
-        Mark.CopyTo(_value, 0);
-        _value.AsSpan(Mark.Length, Digits).Fill((byte)'0');
+        _value[0] = Mark;
+        SentAt(0);
     }
 
     private Payload(byte[] value) => _value = value;
@@ -55,15 +57,25 @@ internal sealed class Payload
 
     internal ReadOnlySpan<byte> SentAt(long timestamp)
     {
-        var digits = Encoding.ASCII.GetBytes(timestamp.ToString("D19", CultureInfo.InvariantCulture));
-        digits.CopyTo(_value, Mark.Length);
+        var time = _value.AsSpan(1);
+        BinaryPrimitives.WriteInt64LittleEndian(time, AllA + (timestamp & HalfBytes));
+        BinaryPrimitives.WriteInt64LittleEndian(time[sizeof(long)..], AllA + ((timestamp >> 4) & HalfBytes));
         return _value;
     }
 
-    /// <summary>How long ago the value in a message was sent, in timestamp ticks; negative: the message has no value.</summary>
-    internal static long Age(ReadOnlySpan<byte> message)
+    /// <summary>The timestamp at which the value in a message was sent. False: the message has no value.</summary>
+    internal static bool TryReadTime(ReadOnlySpan<byte> message, out long timestamp)
     {
-        var at = message.IndexOf(Mark);
-        return at >= 0 && Utf8Parser.TryParse(message.Slice(at + Mark.Length, Digits), out long sent, out _) ? Stopwatch.GetTimestamp() - sent : -1;
+        // A binary protocol may have the mark elsewhere too.
+        while (message.IndexOf(Mark) is >= 0 and var at && (message = message[(at + 1)..]).Length >= 2 * sizeof(long))
+        {
+            var lower = BinaryPrimitives.ReadInt64LittleEndian(message) - AllA;
+            var upper = BinaryPrimitives.ReadInt64LittleEndian(message[sizeof(long)..]) - AllA;
+            timestamp = lower | (upper << 4);
+            if (((lower | upper) & ~HalfBytes) == 0)
+                return true;
+        }
+        timestamp = 0;
+        return false;
     }
 }

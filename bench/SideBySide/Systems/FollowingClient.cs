@@ -19,7 +19,7 @@ internal static class FollowingClient
         await using var client = await AdvoCacheClient.ConnectAsync(new() { Nodes = [node], Sheet = sheet, Password = "bench" });
         var delays = new Latencies();
         if (listens)
-            client.Changed += (_, change) => delays.Add(change.Json is { } json ? Payload.Age(json.Span) : 0);
+            client.Changed += (_, change) => delays.Add(change.Json is { } json && Payload.TryReadTime(json.Span, out var sentAt) ? Stopwatch.GetTimestamp() - sentAt : 0);
         using var stop = new CancellationTokenSource();
         var lag = new LagWatch(client);
         var watching = lag.WatchAsync(LookEvery, stop.Token);
