@@ -78,15 +78,16 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
     internal long RoomHere => HasRoom ? MaxCopiedBytes - Volatile.Read(ref _waitingBytes) : 0;
 
     /// <summary>For who has begun to write: the first bytes, of which it may send some itself.</summary>
-    internal Send Begun => new(stream, _begun?.Small.WrittenMemory ?? default);
+    internal Send Begun => new(stream, _begun?.Bytes ?? default);
 
-    /// <summary>Under the gate.</summary>
+    /// <summary>For who adds to it. Under the gate.</summary>
     private Batch Filling
     {
         get
         {
             if (_filling is null)
                 (_filling, _spare) = (_spare ?? new(), null);
+            _filling.CopyShared();
             return _filling;
         }
     }
@@ -147,6 +148,16 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
         {
             if (TryAccept(frames.Length))
                 Filling.Small.Write(frames);
+        }
+    }
+
+    /// <summary>Queues frames that others queue too, and that nobody writes to. They are copied only if something else leaves in the same write.</summary>
+    internal void ShareFrames(ReadOnlyMemory<byte> frames)
+    {
+        lock (_gate)
+        {
+            if (TryAccept(frames.Length))
+                Filling.Share(frames);
         }
     }
 
@@ -223,7 +234,7 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
     {
         lock (_gate)
         {
-            if (_filling is not (null or { Large.Count: 0, Small.WrittenCount: <= MaxBytesHere }))
+            if (_filling is not (null or { Large.Count: 0, Bytes.Length: <= MaxBytesHere }))
             {
                 FlushUnderLock();
                 return false;
@@ -296,10 +307,10 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
         (var begun, _begun) = (_begun, null);
         try
         {
-            if (sent < begun?.Small.WrittenCount)
-                await WritePiecesAsync(begun.Small.WrittenMemory[sent..]);
+            if (sent < begun?.Bytes.Length)
+                await WritePiecesAsync(begun.Bytes[sent..]);
             for (var batch = TakeBatch(written: begun); batch is not null; batch = TakeBatch(written: batch))
-                await (batch.Large.Count == 0 ? WritePiecesAsync(batch.Small.WrittenMemory) : WriteMixedAsync(batch));
+                await (batch.Large.Count == 0 ? WritePiecesAsync(batch.Bytes) : WriteMixedAsync(batch));
         }
         catch (Exception gone) when (gone is IOException or OperationCanceledException or ObjectDisposedException or InvalidOperationException)
         {
@@ -466,7 +477,13 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
     /// <summary>Small bytes in one run, and what stands between them.</summary>
     private sealed class Batch
     {
+        /// <summary>Frames of the feed, for as long as they are all that it has.</summary>
+        private ReadOnlyMemory<byte> _shared;
+
         internal ArrayBufferWriter<byte> Small { get; private set; } = new(4096);
+
+        /// <summary>All of it, if nothing is large.</summary>
+        internal ReadOnlyMemory<byte> Bytes => _shared.IsEmpty ? Small.WrittenMemory : _shared;
 
         /// <summary>How many small bytes come before, and the payload (its header is among the small bytes) or deferred message.</summary>
         internal List<(int SmallBefore, object Message)> Large { get; } = [];
@@ -478,10 +495,28 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
         /// <summary>How many of the small bytes the node's limits know of.</summary>
         internal long CountedBytes { get; set; }
 
-        internal bool IsEmpty => Small.WrittenCount == 0 && Large.Count == 0;
+        internal bool IsEmpty => _shared.IsEmpty && Small.WrittenCount == 0 && Large.Count == 0;
+
+        internal void Share(ReadOnlyMemory<byte> frames)
+        {
+            if (IsEmpty)
+                _shared = frames;
+            else
+                Small.Write(frames.Span);
+        }
+
+        /// <summary>Is to come before anything is added.</summary>
+        internal void CopyShared()
+        {
+            if (_shared.IsEmpty)
+                return;
+            Small.Write(_shared.Span);
+            _shared = default;
+        }
 
         internal void Clear()
         {
+            _shared = default;
             Large.Clear();
             WaitingBytes = DeferredBytes = CountedBytes = 0;
             if (Small.Capacity > KeptBufferBytes)

@@ -11,6 +11,9 @@ namespace AdvoCache.Host.Fanout;
 /// </summary>
 internal sealed class SheetFeed
 {
+    /// <summary>So many clients or more are sent one array, which is garbage afterwards, instead of a copy each (docs/adr/0073).</summary>
+    internal const int SharedAmong = 16;
+
     /// <summary>With more than this the outboxes take their copies at once.</summary>
     private const int MaxWaitingBytes = 64 * 1024;
     private const int FirstBytes = 1024;
@@ -129,9 +132,13 @@ internal sealed class SheetFeed
 
     private void GiveAll()
     {
+        var shared = _subscribers.Count >= SharedAmong ? _frames.AsSpan(0, _waiting).ToArray() : [];
         foreach (var subscriber in _subscribers)
         {
-            Give(subscriber);
+            if (subscriber.TakenOfFeed < shared.Length)
+                subscriber.ShareFrames(shared.AsMemory(subscriber.TakenOfFeed));
+            else
+                Give(subscriber);
             subscriber.TakenOfFeed = 0;
         }
         // Behind the last of them: who sees this takes no lock.

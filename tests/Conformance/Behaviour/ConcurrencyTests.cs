@@ -9,20 +9,21 @@ public sealed class ConcurrencyTests(ThreeNodes three)
 {
     private readonly string _sheet = Fresh.Sheet();
 
-    [Fact]
-    public async Task Eight_writers_of_one_sheet_all_stay_and_end_with_equal_copies()
+    /// <summary>Of sixty, each node has so many that they share the frames of the changes.</summary>
+    [Theory]
+    [InlineData(8, 500)]
+    [InlineData(60, 40)]
+    public async Task All_writers_of_one_sheet_stay_and_end_with_equal_copies(int writers, int sets)
     {
-        const int Writers = 8;
-        const int Sets = 500;
         const int Keys = 20;
-        var clients = await OpenAll(Writers);
+        var clients = await OpenAll(writers);
         var caches = clients.Select(_ => new NearCache()).ToArray();
 
         await Task.WhenAll(clients.Select((client, writer) => client.Pipeline(
-            Sets,
-            i => new { action = "set", key = $"k{i % Keys}", value = (writer * Sets) + i },
-            (i, reply) => caches[writer].Wrote($"k{i % Keys}", Number((writer * Sets) + i), reply))));
-        await Task.WhenAll(clients.Select((client, writer) => caches[writer].HearAll(client, (Writers - 1) * Sets)));
+            sets,
+            i => new { action = "set", key = $"k{i % Keys}", value = (writer * sets) + i },
+            (i, reply) => caches[writer].Wrote($"k{i % Keys}", Number((writer * sets) + i), reply))));
+        await Task.WhenAll(clients.Select((client, writer) => caches[writer].HearAll(client, (writers - 1) * sets)));
 
         AssertEqual(caches);
         await CloseAll(clients);

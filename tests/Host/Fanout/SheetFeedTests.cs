@@ -5,16 +5,19 @@ using AdvoCache.Host.Frames;
 
 namespace AdvoCache.Tests.Host.Fanout;
 
-public sealed class SheetFeedTests
+/// <summary>Few clients get a copy each and many share one; all of this holds for both.</summary>
+public abstract class SheetFeedTests
 {
     private readonly SheetFeed _feed = new();
     private readonly FeedClient _one = new();
     private readonly FeedClient _other = new();
 
-    public SheetFeedTests()
+    private SheetFeedTests(int clients)
     {
         _feed.Join(_one.Outbox);
         _feed.Join(_other.Outbox);
+        while (_feed.Subscribers < clients)
+            _feed.Join(new FeedClient().Outbox);
     }
 
     [Fact]
@@ -147,6 +150,47 @@ public sealed class SheetFeedTests
         Assert.Equal(4, (await _one.NextBytes()).Length);
     }
 
+    [Fact]
+    public async Task What_comes_during_a_write_leaves_together_and_in_order()
+    {
+        var here = new WriteGroup();
+        foreach (var change in (string[])["a", "b", "c"])
+        {
+            Tell(change);
+            _feed.Deliver(here);
+            if (change == "b")
+                _one.Outbox.Text("r"u8);
+        }
+        here.Write();
+        Assert.Equal(["a", "brc"], [await _one.Next(), await _one.Next()]);
+        Assert.Equal(["a", "bc"], [await _other.Next(), await _other.Next()]);
+        Assert.False(_one.HasMore || _other.HasMore);
+    }
+
+    [Fact]
+    public async Task What_was_written_is_not_written_again()
+    {
+        var here = new WriteGroup();
+        Tell("a");
+        _feed.Deliver(here);
+        here.Write();
+        _one.Answer("r");
+        Assert.Equal(["a", "r"], [await _one.Next(), await _one.Next()]);
+    }
+
+    [Fact]
+    public async Task Changes_that_wait_for_a_client_count_for_its_limit()
+    {
+        var (slow, here) = (new FeedClient(limitBytes: 200), new WriteGroup());
+        _feed.Join(slow.Outbox);
+        Tell(new('x', 50));
+        _feed.Deliver(here);
+        Assert.False(slow.Outbox.Overflowed);
+        Tell(new('y', 50));
+        _feed.Deliver(here);
+        await slow.WasCutOff.Task.WaitAsync(TimeSpan.FromSeconds(10));
+    }
+
     private static async Task<string> Rest(FeedClient client)
     {
         var bytes = new List<byte>(); // a write may end within a frame
@@ -159,5 +203,24 @@ public sealed class SheetFeedTests
     {
         foreach (var change in changes)
             _feed.Tell([(byte)change], sender?.Outbox);
+    }
+
+    private bool AreSentTheSameMemory()
+    {
+        Tell("a");
+        _feed.Deliver(new WriteGroup());
+        return _one.Outbox.Begun.Bytes.Span.Overlaps(_other.Outbox.Begun.Bytes.Span);
+    }
+
+    public sealed class AmongFew() : SheetFeedTests(clients: 2)
+    {
+        [Fact]
+        public void Each_has_a_copy() => Assert.False(AreSentTheSameMemory());
+    }
+
+    public sealed class AmongMany() : SheetFeedTests(SheetFeed.SharedAmong)
+    {
+        [Fact]
+        public void None_has_a_copy() => Assert.True(AreSentTheSameMemory());
     }
 }
