@@ -4,21 +4,28 @@ namespace AdvoCache.Log;
 
 /// <summary>
 /// A reentrant lock that soon goes to who waits. A running thread may get ahead of a sleeping one, which saves switches between threads. <see cref="Lock"/> allows that for 100 ms, and a thread
-/// that is out of the lock for microseconds only keeps all others out for as long (docs/adr/0071). Here those who have to wait pass a turnstile one by one.
-/// Invariant: nobody gets ahead of a thread that has been in the turnstile for <see cref="Patience"/>. Among those outside the turnstile there is no order.
+/// that is out of the lock for microseconds only keeps all others out for as long (docs/adr/0071). Here those who have to wait stand in a queue, and only its head asks for the lock (docs/adr/0074).
+/// Invariant: they get it in the order in which they came, and nobody gets ahead of a thread that has been the head for <see cref="Patience"/>.
 /// </summary>
+/// <remarks>The queue is that of a CLH lock: Magnusson, Landin and Hagersten, Queue locks on cache coherent multiprocessors (1994).</remarks>
 internal sealed class FairLock
 {
     /// <summary>With none, threads that hold it briefly would take turns at sleeping.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(1);
 
-    private readonly Lock _lock = new();
-    private readonly Lock _turnstile = new();
+    /// <summary>What this thread will leave in a queue for the one behind it.</summary>
+    [ThreadStatic]
+    private static ManualResetEventSlim? _spare;
 
-    /// <summary>When the thread in the turnstile got there, or 0.</summary>
+    private readonly Lock _lock = new();
+
+    /// <summary>Set when the last in the queue has left it.</summary>
+    private ManualResetEventSlim _tail = new(initialState: true, spinCount: 0);
+
+    /// <summary>Since when the head of the queue asks for the lock, or 0.</summary>
     private long _awaitedSince;
 
-    /// <summary>Whether a thread has waited so long that it is the next.</summary>
+    /// <summary>Whether the head has waited so long that it is the next.</summary>
     internal bool IsOverdue => Volatile.Read(ref _awaitedSince) is not 0 and var since && Stopwatch.GetElapsedTime(since) >= Patience;
 
     /// <summary>Waits for it.</summary>
@@ -33,12 +40,16 @@ internal sealed class FairLock
     {
         if (TryEnter())
             return;
-        lock (_turnstile)
-        {
-            Volatile.Write(ref _awaitedSince, Stopwatch.GetTimestamp());
-            _lock.Enter();
-            Volatile.Write(ref _awaitedSince, 0);
-        }
+        var own = _spare ?? new(initialState: false, spinCount: 0);
+        var ahead = Interlocked.Exchange(ref _tail, own);
+        ahead.Wait();
+        // Nobody else looks at it any more, while the next may look at this thread's own for a long time.
+        ahead.Reset();
+        _spare = ahead;
+        Volatile.Write(ref _awaitedSince, Stopwatch.GetTimestamp());
+        _lock.Enter();
+        Volatile.Write(ref _awaitedSince, 0);
+        own.Set();
     }
 
     /// <summary>False: another thread holds it, or is the next.</summary>

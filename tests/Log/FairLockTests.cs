@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using AdvoCache.Log;
 
 namespace AdvoCache.Tests.Log;
@@ -28,6 +29,34 @@ public sealed class FairLockTests
             Assert.True(wasIn);
             _lock.Exit();
             Assert.True(waiter.Join(Never));
+        }
+    }
+
+    /// <summary>The last comes when the first has just left the queue, and the second has yet to wake.</summary>
+    [Fact]
+    public void Who_has_to_wait_gets_ahead_of_nobody_who_waits()
+    {
+        for (var time = 0; time < 50; time++)
+        {
+            var (order, last, isComing) = (new ConcurrentQueue<int>(), Thread.CurrentThread, false);
+            _lock.Enter();
+            var first = Waiting(() =>
+            {
+                order.Enqueue(1);
+                SpinWait.SpinUntil(() => Volatile.Read(ref isComing) && IsBlocked(last), Never);
+            });
+            var second = Entering(() => order.Enqueue(2));
+            Assert.True(SpinWait.SpinUntil(() => IsBlocked(second), Never));
+
+            _lock.Exit();
+            while (order.IsEmpty)
+                Assert.True(first.IsAlive);
+            Volatile.Write(ref isComing, true);
+            using (_lock.EnterScope())
+                order.Enqueue(3);
+
+            Assert.True(first.Join(Never) && second.Join(Never));
+            Assert.Equal([1, 2, 3], order);
         }
     }
 
@@ -71,14 +100,18 @@ public sealed class FairLockTests
     /// <summary>A thread that has waited long for the lock, which the caller holds.</summary>
     private Thread Waiting(Action inside)
     {
-        var waiter = Started(() =>
-        {
-            using (_lock.EnterScope())
-                inside();
-        });
+        var waiter = Entering(inside);
         Assert.True(SpinWait.SpinUntil(() => _lock.IsOverdue, Never));
         return waiter;
     }
+
+    private Thread Entering(Action inside) => Started(() =>
+    {
+        using (_lock.EnterScope())
+            inside();
+    });
+
+    private static bool IsBlocked(Thread thread) => thread.ThreadState.HasFlag(ThreadState.WaitSleepJoin);
 
     private static Thread Started(ThreadStart run)
     {
