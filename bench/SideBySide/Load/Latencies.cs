@@ -3,7 +3,7 @@ using HdrHistogram;
 
 namespace AdvoCache.Bench.Load;
 
-/// <summary>What was answered or heard while it counted, and how long each took.</summary>
+/// <summary>What was answered or heard while it counted, and how long each took; to be read after <see cref="Stop"/>. For one thread at a time.</summary>
 internal sealed class Latencies
 {
     private static readonly double NanosecondsPerTick = 1e9 / Stopwatch.Frequency;
@@ -11,10 +11,10 @@ internal sealed class Latencies
     private readonly LongHistogram _nanoseconds = new(60_000_000_000, 3);
     private long _since;
 
-    /// <summary>What was sent together and read together took the same time. It goes into the histogram as one, which is slow for millions a second.</summary>
+    /// <summary>What was sent together and read together took the same time. It goes into the histogram as one: that is too slow for millions a second.</summary>
     private (long Ticks, long Times) _run;
 
-    internal long Count => _nanoseconds.TotalCount + _run.Times;
+    internal long Count => _nanoseconds.TotalCount;
 
     internal long Failures { get; private set; }
 
@@ -50,7 +50,7 @@ internal sealed class Latencies
             Failures++;
     }
 
-    /// <summary>In milliseconds; after <see cref="Stop"/>.</summary>
+    /// <summary>In milliseconds.</summary>
     internal double Percentile(double percent) => Count == 0 ? double.NaN : _nanoseconds.GetValueAtPercentile(percent) / 1e6;
 
     private void EndRun()

@@ -19,7 +19,13 @@ internal static class FollowingClient
         await using var client = await AdvoCacheClient.ConnectAsync(new() { Nodes = [node], Sheet = sheet, Password = "bench" });
         var delays = new Latencies();
         if (listens)
-            client.Changed += (_, change) => delays.Add(change.Json is { } json && Payload.TryReadTime(json.Span, out var sentAt) ? Stopwatch.GetTimestamp() - sentAt : 0);
+        {
+            client.Changed += (_, change) =>
+            {
+                lock (delays)
+                    delays.Add(change.Json is { } json && Payload.TryReadTime(json.Span, out var sentAt) ? Stopwatch.GetTimestamp() - sentAt : 0);
+            };
+        }
         using var stop = new CancellationTokenSource();
         var lag = new LagWatch(client);
         var watching = lag.WatchAsync(LookEvery, stop.Token);
@@ -31,13 +37,15 @@ internal static class FollowingClient
             {
                 case ["begin"]:
                     lag.Reset();
-                    delays.Start();
+                    lock (delays)
+                        delays.Start();
                     (began, processor, allocated) = (Stopwatch.GetTimestamp(), ProcessorTime.OfThisProcess, GC.GetTotalAllocatedBytes(precise: true));
                     Tell("begun");
                     break;
                 case ["end"]:
                     var used = ProcessorTime.OfThisProcess - processor;
-                    delays.Stop();
+                    lock (delays)
+                        delays.Stop();
                     Tell(JsonSerializer.Serialize(new Following(
                         Stopwatch.GetElapsedTime(began).TotalSeconds, used, GC.GetTotalAllocatedBytes(precise: true) - allocated, lag.Max.TotalMilliseconds,
                         delays.Count, Known(delays.Percentile(50)), Known(delays.Percentile(99)), Known(delays.Percentile(100)))));

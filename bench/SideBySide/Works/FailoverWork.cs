@@ -42,7 +42,7 @@ internal static class FailoverWork
 
         public void Answered(Connection connection, long ticks, bool succeeded)
         {
-            var now = Stopwatch.GetTimestamp();
+            var now = connection.ReceivedAt;
             if (succeeded && KilledAt > 0 && now - ticks > KilledAt)
                 Recovered ??= Stopwatch.GetElapsedTime(KilledAt, now);
         }
