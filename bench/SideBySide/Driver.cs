@@ -35,7 +35,7 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
     private static readonly FanOutWork[] FanOuts = [new(100, 1), new(100, 32), PacedFanOut];
 
     /// <summary>Works that start what they measure themselves.</summary>
-    private static readonly string[] OwnSystems = ["alone", "memory", "growth", "follow"];
+    private static readonly string[] OwnSystems = ["alone", "memory", "growth", "large", "follow"];
 
     private readonly Results _results = new();
     private readonly Meter _meter = new(TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(parsed.GetValue(options.Seconds)));
@@ -109,9 +109,11 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
         if (works.Contains("alone"))
             await MeasureAloneAsync();
         if (works.Contains("memory"))
-            await MeasureMemoryAsync();
+            await OneAtATimeAsync(Roomy, target => MemoryWork.MeasureAsync(target, _results));
         if (works.Contains("growth"))
             await MeasureGrowthAsync();
+        if (works.Contains("large"))
+            await MeasureLargeSheetAsync();
         if (works.Contains("follow"))
             await MeasureFollowingAsync();
     }
@@ -129,15 +131,17 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
         Console.WriteLine(_results.Table(name));
     }
 
-    private async Task MeasureMemoryAsync()
+    private async Task MeasureLargeSheetAsync()
     {
-        await OneAtATimeAsync(Roomy, target => MemoryWork.MeasureAsync(target, _results));
-
-        AdvoCacheTarget Roomy(string name, string program) => new(name, program, 3, Placement.Leader, Scratch)
-        {
-            Settings = { ["ADVO_CACHE_CAPACITY"] = MemoryWork.Entries.ToString(CultureInfo.InvariantCulture), ["ADVO_CACHE_TTL_MINUTES"] = "600" },
-        };
+        foreach (var measure in new[] { LargeSheetWork.MeasureDigestsAsync, LargeSheetWork.MeasureRequestsAsync })
+            await OneAtATimeAsync(Roomy, target => target is AdvoCacheTarget cluster ? measure(cluster, _results) : Task.CompletedTask);
     }
+
+    /// <summary>Three nodes that keep a million entries in a sheet.</summary>
+    private AdvoCacheTarget Roomy(string name, string program) => new(name, program, 3, Placement.Leader, Scratch)
+    {
+        Settings = { ["ADVO_CACHE_CAPACITY"] = MemoryWork.Entries.ToString(CultureInfo.InvariantCulture), ["ADVO_CACHE_TTL_MINUTES"] = "600" },
+    };
 
     /// <summary>The builds of AdvoCache and Redis, one after the other and backwards in every second round, none of them started yet. Each is gone before the next has its turn.</summary>
     private async Task OneAtATimeAsync(Func<string, string, AdvoCacheTarget> cluster, Func<Target, Task> measure)

@@ -11,7 +11,7 @@ internal sealed class Latencies
     private readonly LongHistogram _nanoseconds = new(60_000_000_000, 3);
     private long _since;
 
-    /// <summary>What was sent together and read together took the same time. It goes into the histogram as one: that is too slow for millions a second.</summary>
+    /// <summary>What was sent together and read together took the same time. It is recorded as one, because the histogram is too slow for millions of values a second.</summary>
     private (long Ticks, long Times) _run;
 
     internal long Count => _nanoseconds.TotalCount;
@@ -26,7 +26,6 @@ internal sealed class Latencies
     internal void Start()
     {
         _nanoseconds.Reset();
-        _run = default;
         Failures = 0;
         _since = Stopwatch.GetTimestamp();
         IsCounting = true;

@@ -23,10 +23,12 @@ internal sealed class AdvoCacheTarget(string name, string program, int nodes, Pl
         => ClientAt(NodeFor(number, where), run, number, load);
 
     protected override Connection ClientAt(int node, int run, int number, ILoad load)
-        => new(number, new AdvoCacheDialect($"bench-{run}-{number}"), Loopback(PortOf(node)), load);
+        => new(number, new AdvoCacheDialect(SheetOf(run, number)), Loopback(PortOf(node)), load);
 
     internal override Connection FanOutClient(int run, int number, ILoad load)
         => new(number, new AdvoCacheDialect(FanOutSheet(run)), Loopback(PortOf(Leader + number)), load);
+
+    internal static string SheetOf(int run, int number) => $"bench-{run}-{number}";
 
     internal static string FanOutSheet(int run) => $"bench-{run}";
 

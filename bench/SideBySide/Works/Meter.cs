@@ -42,6 +42,7 @@ internal sealed class Meter(TimeSpan warmUp, TimeSpan counted)
             latencies.Failures)
         {
             StolenShare = stolen / latencies.Counted.TotalSeconds,
+            Slowest = latencies.Percentile(100),
             Stall = Stall.In(latencies, hiccups.Stop(), KernelCounters.Read().Since(counters), target.TakePrinted()),
         };
     }

@@ -28,13 +28,19 @@ internal static class OpenWork
         }
     }
 
+    /// <summary>Opens the first sheet of the run with that number, reads all of it, and leaves.</summary>
+    internal static void Open(AdvoCacheTarget target, int number)
+    {
+        using var run = new LoadRun();
+        run.Open(_ => target.Client(number, 0, NoLoad.Instance));
+    }
+
     private static void OpenAgainAndAgain(AdvoCacheTarget target, int number, Results results, CancellationToken stop)
     {
         while (!stop.IsCancellationRequested)
         {
             var began = Stopwatch.GetTimestamp();
-            using (var run = new LoadRun())
-                run.Open(_ => target.Client(number, 0, NoLoad.Instance));
+            Open(target, number);
             var took = Stopwatch.GetElapsedTime(began);
             results.Add("open of 10,000 entries", target.Name, took.TotalMilliseconds, "ms");
             if (took < OpensEvery)

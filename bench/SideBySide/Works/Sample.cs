@@ -15,6 +15,9 @@ internal sealed record Sample(
     /// <summary>Part of one core that the machine's host kept from it.</summary>
     internal double StolenShare { get; init; }
 
+    /// <summary>Of a single round; in milliseconds.</summary>
+    internal double Slowest { get; init; }
+
     internal Stall? Stall { get; init; }
 
     /// <summary>The middle of several, each figure by itself.</summary>

@@ -1,0 +1,67 @@
+using AdvoCache.Bench.Load;
+using AdvoCache.Bench.Report;
+using AdvoCache.Bench.Systems;
+using AdvoCache.Client;
+
+namespace AdvoCache.Bench.Works;
+
+/// <summary>One tenant has a million entries, and something looks at all of them. How long does another tenant's slowest set wait?</summary>
+internal static class LargeSheetWork
+{
+    private const int SetsPerSecond = 1_000;
+
+    private static readonly RequestWork Neighbour = new("set", 1, 1, 100) { Keys = 100 };
+    private static readonly Meter Counting = new(TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(4));
+    private static readonly TimeSpan AskedAfter = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Settles = TimeSpan.FromSeconds(2);
+
+    /// <summary>What the nodes do by themselves: so often that the large sheet has its turn while sets are counted.</summary>
+    internal static async Task MeasureDigestsAsync(AdvoCacheTarget target, Results results)
+    {
+        target.Settings["ADVO_DIGEST_INTERVAL_SECONDS"] = "2";
+        await StartFilledAsync(target);
+        await MeasureAsync("whose digests are compared", target, results, static () => Task.CompletedTask);
+    }
+
+    /// <summary>What its clients ask for.</summary>
+    internal static async Task MeasureRequestsAsync(AdvoCacheTarget target, Results results)
+    {
+        target.Settings["ADVO_DIGEST_INTERVAL_SECONDS"] = "0";
+        var number = await StartFilledAsync(target);
+        await using var owner = await AdvoCacheClient.ConnectAsync(
+            new() { Nodes = [target.FollowerAddress], Sheet = AdvoCacheTarget.SheetOf(number, 0), Password = "bench", LocalCopy = false, CreateSheet = false });
+        await MeasureAsync("at rest", target, results, static () => Task.CompletedTask);
+        await MeasureAsync("that are opened", target, results, () => Task.Run(() => OpenWork.Open(target, number)));
+        await MeasureAsync("of which 111 are deleted by prefix", target, results, () => owner.DeletePrefixAsync("k1234"));
+    }
+
+    /// <summary>Answers the number of the run whose sheet it is, which lingers.</summary>
+    private static async Task<int> StartFilledAsync(AdvoCacheTarget target)
+    {
+        await target.StartAsync();
+        var (relay, number, mix, payload) = (new RelayLoad(), Meter.NextRun, new RequestMix(100, MemoryWork.Entries, 1), new Payload(100));
+        using var run = new LoadRun();
+        run.Open(client => target.Client(number, client, relay));
+        Meter.Fill(run, mix, payload, relay);
+        // In a cache that is used, the order of use is not the one in memory.
+        var shuffle = new ClosedLoop(run, mix, payload, depth: 64);
+        relay.To = shuffle;
+        shuffle.Latencies.Start();
+        run.Run(shuffle, Timeout.InfiniteTimeSpan, () => shuffle.Latencies.Count >= MemoryWork.Entries);
+        await Task.Delay(Settles);
+        return number;
+    }
+
+    private static async Task MeasureAsync(string what, AdvoCacheTarget target, Results results, Func<Task> ask)
+    {
+        var asking = AskLaterAsync();
+        results.Add($"slowest set beside a million entries {what}", target.Name, Neighbour.MeasureSteady(target, Counting, SetsPerSecond).Slowest, "ms");
+        await asking;
+
+        async Task AskLaterAsync()
+        {
+            await Task.Delay(AskedAfter);
+            await ask();
+        }
+    }
+}
