@@ -102,16 +102,13 @@ public sealed partial class SheetStore
     /// <summary>Removes the keys that match, hottest first, without an event each; answers how many of them were live.</summary>
     internal long RemoveWhere(Sheet sheet, ReadOnlySpan<byte> affix, AffixMatch matches)
     {
-        var removed = 0L;
-        foreach (var entry in sheet.Entries.HottestFirst)
-        {
-            if (!matches(entry.Key, affix))
-                continue;
-            removed += entry.ExpiresAt > Now ? 1 : 0;
-            sheet.Entries.Remove(entry);
-        }
+        var slots = AffixSearch.Find(sheet.Entries, affix, matches);
+        var live = 0L;
+        foreach (var slot in slots)
+            live += sheet.Entries[slot].ExpiresAt > Now ? 1 : 0;
+        sheet.Entries.Remove(slots);
         FollowFirstEnd(sheet);
-        return removed;
+        return live;
     }
 
     internal void SetMembers(byte[] table, LogIndex version) => (Members, MembersVersion) = (table, version);
@@ -156,5 +153,3 @@ public sealed partial class SheetStore
         Record(EventKind.SheetDropped, sheet, SessionId.None, sheet.Name);
     }
 }
-
-internal delegate bool AffixMatch(ReadOnlySpan<byte> key, ReadOnlySpan<byte> affix);

@@ -87,10 +87,12 @@ internal sealed class ContentPages
     {
         ref var page = ref _pages[place.Page];
         var length = Header.Bytes + HeaderAt(page.Bytes, place.Offset).Room;
+        var isNoted = IsSparse(place.Page);
         page.Live -= length;
         if (length <= MaxSharedBytes)
             _liveBytes -= length;
-        NoteIfSparse(place.Page);
+        if (!isNoted)
+            NoteIfSparse(place.Page);
     }
 
     /// <summary>A page that has too little in it: its owner is to add again what is left of it, and to drop it.</summary>
@@ -104,12 +106,12 @@ internal sealed class ContentPages
         return false;
     }
 
-    /// <summary>The first record of a page, and the one behind another; none behind the last. Those that were given up are among them.</summary>
+    /// <summary>The first record of a page, and the one behind another; none behind the last. Those that were given up are among them, unless all were.</summary>
     internal bool TryMoveNext(int page, ref ContentPlace place)
     {
         var next = place.IsNone ? 0 : place.Offset + Header.Bytes + HeaderAt(_pages[page].Bytes, place.Offset).Room;
         place = new(page, next);
-        return next < _pages[page].Used;
+        return next < _pages[page].Used && _pages[page].Live > 0;
     }
 
     internal void Drop(int page)

@@ -9,6 +9,7 @@ public sealed class LruMap : IEntrySlots
     /// <summary>Of an entry. A part of <see cref="MakeRoom"/>, so the same in all builds.</summary>
     private const int BookkeepingBytes = 64;
 
+    private const int SparseSlotsPerEntry = 8;
     private const int None = EntrySlot.None;
 
     private readonly SlotBlocks<EntrySlot> _slots = new();
@@ -56,6 +57,9 @@ public sealed class LruMap : IEntrySlots
 
     internal int SlotCount => _slots.Count;
 
+    /// <summary>Whether so many slots are free that a look at each costs more time or memory than following the order of use.</summary>
+    internal bool IsSparse => Count < SlotCount / SparseSlotsPerEntry;
+
     internal int HottestSlot => _byUse.Hottest;
 
     /// <summary>Whether every slot is either used or free, as is always so outside of a restore.</summary>
@@ -102,6 +106,9 @@ public sealed class LruMap : IEntrySlots
     /// <summary>The slot at which the search for a key with that hash begins, or none.</summary>
     internal int FirstInBucket(int hash) => _byKey.FirstInBucket(hash);
 
+    /// <summary>That keys and values lie in now, by their numbers.</summary>
+    internal byte[][] Pages() => _contents.Pages();
+
     internal KeyAndValue ContentIn(int slot) => _contents[_slots[slot].Content];
 
     KeyAndValue IEntrySlots.ContentIn(int slot) => ContentIn(slot);
@@ -138,16 +145,21 @@ public sealed class LruMap : IEntrySlots
     internal void Heat(in Entry entry) => _byUse.Heat(entry.Slot);
 
     /// <summary>Removes an entry; its content stays as it is for whoever holds it.</summary>
-    internal void Remove(in Entry entry)
+    internal void Remove(in Entry entry) => Remove([entry.Slot]);
+
+    /// <summary>The same for the entries in these slots, in this order. Pages are tidied behind the last, so that nothing is moved that is about to go.</summary>
+    internal void Remove(ReadOnlySpan<int> slots)
     {
-        var slot = entry.Slot;
-        _byKey.Remove(slot);
-        _ends.Remove(slot);
-        _byUse.Unlink(slot);
-        Bytes -= entry.Content.Length;
-        _contents.Remove(_slots[slot].Content);
-        _slots[slot] = default;
-        _freeSlots.Add(slot);
+        foreach (var slot in slots)
+        {
+            _byKey.Remove(slot);
+            _ends.Remove(slot);
+            _byUse.Unlink(slot);
+            Bytes -= ContentIn(slot).Length;
+            _contents.Remove(_slots[slot].Content);
+            _slots[slot] = default;
+            _freeSlots.Add(slot);
+        }
         EmptySparsePages();
     }
 

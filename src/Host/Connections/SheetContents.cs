@@ -35,8 +35,9 @@ internal sealed class SheetContents(TimeProvider time)
             }
             Forget(sheet, kept);
         }
-        var isKept = isSettled && _bytes + sheet.Entries.Bytes <= MaxBytes;
-        var content = new EncodedContent(new(sheet, store), isKept);
+        var source = new SheetContent(sheet, store);
+        var isKept = isSettled && _bytes + source.Bytes <= MaxBytes;
+        var content = new EncodedContent(source, isKept);
         if (isKept)
         {
             _latest.Add(sheet, new(content, sheet.LastChange, sheet.Entries.OrderStamp));

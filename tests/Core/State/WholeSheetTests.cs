@@ -1,0 +1,90 @@
+using AdvoCache.Core;
+using static AdvoCache.Tests.Core.Scene;
+
+namespace AdvoCache.Tests.Core.State;
+
+/// <summary>What looks at a sheet in the order of its memory finds what a plain walk in the order of use does.</summary>
+public sealed class WholeSheetTests
+{
+    /// <summary>How many keys the sheet has had, and how many are left: full ones, those with gaps, sparse ones.</summary>
+    public static TheoryData<int, int> Sheets { get; } = new() { { 0, 0 }, { 1, 0 }, { 1, 1 }, { 257, 257 }, { 3000, 3000 }, { 3000, 1000 }, { 3000, 200 }, { 3000, 0 } };
+
+    [Theory]
+    [MemberData(nameof(Sheets))]
+    public void Keys_with_a_prefix_are_deleted_hottest_first(int had, int left)
+    {
+        var scene = Shuffled(had, left);
+        foreach (var prefix in new[] { "none", "k256", "k0", "k17", "k2", "" })
+        {
+            var keys = scene.Keys().ToLookup(key => key.StartsWith(prefix, StringComparison.Ordinal));
+            int[] free = [.. scene.Sheet.Entries.FreeSlots, .. keys[true].Select(key => scene.Touched(key).Slot)];
+            Assert.Equal(keys[true].Count(), scene.When(Order.DeleteByPrefix(prefix), Ann).Reply.Number);
+            Assert.Equal(keys[false], scene.Keys());
+            Assert.Equal(free, scene.Sheet.Entries.FreeSlots);
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Sheets))]
+    public void Live_entries_are_read_hottest_first_as_they_were(int had, int left)
+    {
+        var scene = Shuffled(had, left);
+        // Half of them have ended and are still there.
+        scene.Store.Now = new(5);
+        List<(string, string, Moment)> expected = [];
+        foreach (var entry in scene.Sheet.Entries.HottestFirst)
+        {
+            if (entry.ExpiresAt > scene.Store.Now)
+                expected.Add((entry.Key.Plain(), entry.Value.Plain(), entry.ExpiresAt));
+        }
+
+        var live = new LiveEntries(scene.Sheet, scene.Store, withEnds: true);
+        for (var key = 0; key < had; key++)
+            scene.When(Order.Set($"k{key}", "0"), Ann);
+        scene.When(Order.DeleteByPrefix(""), Ann);
+
+        List<(string, string, Moment)> read = [];
+        while (live.Left > 0)
+        {
+            var (content, end) = live.Read();
+            read.Add((content.Key.Plain(), content.Value.Plain(), end));
+        }
+        live.Return();
+        Assert.Equal(expected, read);
+    }
+
+    [Fact]
+    public void A_reader_keeps_little_of_a_sheet_that_once_was_large()
+    {
+        var scene = Shuffled(had: 3000, left: 3);
+        Assert.InRange(new LiveEntries(scene.Sheet, scene.Store, withEnds: false).Bytes, 1, 1000);
+    }
+
+    [Fact]
+    public void What_a_prefix_took_is_given_back_and_the_keys_between_stay_whole()
+    {
+        var (scene, value) = (Shuffled(had: 0, left: 0), new string('1', 1000));
+        for (var key = 0; key < 3000; key++)
+            scene.When(Order.Set(key % 100 == 0 ? $"stays{key}" : $"goes{key}", value + key), Ann);
+        scene.When(Order.DeleteByPrefix("goes"), Ann);
+        for (var key = 0; key < 3000; key += 100)
+            Assert.Equal(value + key, scene.Value($"stays{key}"));
+        Assert.InRange(scene.Sheet.Entries.PageBytes, 30_000, 2 * 64 * 1024);
+    }
+
+    /// <summary>Its entries end after 1 to 10 ms.</summary>
+    private static Scene Shuffled(int had, int left)
+    {
+        var scene = With();
+        scene.When(Order.Open(Team, capacity: 10_000), Ann);
+        var keys = Enumerable.Range(0, had).ToArray();
+        foreach (var key in keys)
+            scene.When(Order.Set($"k{key}"), Ann);
+        new Random(had + left).Shuffle(keys);
+        foreach (var key in keys[..left])
+            scene.When(Order.Set($"k{key}", $"{key}", ttlMs: 10 - (key % 10)), Ann);
+        foreach (var key in keys[left..])
+            scene.When(Order.Delete($"k{key}"), Ann);
+        return scene;
+    }
+}
