@@ -82,10 +82,10 @@ public partial class ApplyBenchmarks
     [Benchmark]
     public Reply SetMembers() => _filled.Apply(new SetMembers(_filled.Store.MembersVersion, Members), SessionId.None);
 
-    /// <summary>About as much as the leader orders at once.</summary>
+    /// <summary>About as much as the leader orders at once. It only names the slice.</summary>
     [Benchmark]
     public Reply CompareDigests() => _filled.Apply(new CompareDigests(default, SliceBytes), SessionId.None);
 
     [Benchmark]
-    public Reply ReportDigest() => _filled.Apply(new ReportDigest(Comparison: 1, Node, StateImage.Version, Digest), SessionId.None);
+    public Reply ReportDigest() => _filled.Apply(new ReportDigest(Comparison: 1, Node, StateSlice.Form, Digest), SessionId.None);
 }

@@ -52,8 +52,8 @@ public sealed partial class SheetStore
     /// <summary>The index at which the table of members was set last, or none.</summary>
     public LogIndex MembersVersion { get; private set; }
 
-    /// <summary>The digest of a slice that a <see cref="CompareDigests"/> took since <see cref="ClearEvents"/>. Told like events, and no state.</summary>
-    public string? SliceDigest { get; internal set; }
+    /// <summary>The slice that a <see cref="CompareDigests"/> named since <see cref="ClearEvents"/>. Told like events, and no state.</summary>
+    public StateSlice? ToCompare { get; internal set; }
 
     /// <summary>What a <see cref="ReportDigest"/> reported since <see cref="ClearEvents"/>. Told like events, and no state.</summary>
     public DigestReport? DigestReport { get; internal set; }
@@ -63,7 +63,7 @@ public sealed partial class SheetStore
     public void ClearEvents()
     {
         _events.Clear();
-        SliceDigest = null;
+        ToCompare = null;
         DigestReport = null;
     }
 

@@ -74,7 +74,7 @@ public sealed partial class CacheNode
                 _eviction.RunAsync(ended.Token),
                 new MemoryLimit(this, _store, _time, _options.MaxDataBytes).RunAsync(ended.Token),
                 NodeWatch.RunAsync(this, _peers, leading, _options, _time, _logger, ended.Token),
-                DigestRounds.RunAsync(this, () => Read(_store, static (_, store) => store.Comparisons.Next), _options.DigestInterval, _time, ended.Token),
+                DigestRounds.RunAsync(this, _store.Comparisons, _hasher, _options.DigestInterval, _time, ended.Token),
             ];
             if (_members.IsRecovering)
                 _ = _membership.RecoverAsync(Read(0, static (store, _) => store.MembersVersion), ended.Token);

@@ -21,6 +21,7 @@ public sealed partial class CacheNode : IAsyncDisposable
     private readonly TouchedEntries _touched = new();
     private readonly SnapshotStore _snapshots;
     private readonly ReplicatedStore _store;
+    private readonly SliceHasher _hasher;
     private readonly VolumeGuard _volume;
     private readonly ReadBarrier _reads;
     private readonly Eviction _eviction;
@@ -75,6 +76,7 @@ public sealed partial class CacheNode : IAsyncDisposable
         _submissions = new(time, options.RequestTimeout);
         _snapshots = new(Path.Combine(options.DataDirectory, "snapshots"), options.SnapshotLogBytes, _logger) { FirstAfter = _members.Table.PartUpTo(options.Name) };
         _volume = new(options.DataDirectory, time, _logger);
+        _hasher = new(options.Name, report => SubmitAsync(report, SessionId.None), time, _logger, _stopping.Token);
         _store = new(_submissions, _snapshots, Clock, _logger)
         {
             RunLost = Rejoin,
@@ -82,7 +84,8 @@ public sealed partial class CacheNode : IAsyncDisposable
             FetchSnapshot = FetchSnapshotAsync,
             Stopping = _stopping.Token,
             History = new(options.HistoryChanges, options.HistoryBytes),
-            Comparisons = new(options.Name, report => TrySubmit(report, SessionId.None, new Unawaited()), _logger) { DataDirectory = options.DataDirectory },
+            Comparisons = new(options.Name, _logger) { DataDirectory = options.DataDirectory },
+            DigestOrdered = _hasher.Begin,
         };
         _peers = new(_members, options.Secret) { Cluster = () => _store.ClusterId };
         _run = NewRun();
@@ -301,6 +304,7 @@ public sealed partial class CacheNode : IAsyncDisposable
         _raftPort?.Dispose();
         await _snapshots.Idle;
         await _log.DisposeAsync();
+        await _hasher.Idle;
         await _directoryLock.DisposeAsync();
         _leaving.Dispose();
         _stopping.Dispose();

@@ -86,6 +86,9 @@ internal static partial class LogLines
     [LoggerMessage(162, LogLevel.Error, "The data directory could not be marked as diverged, do not start this node again with it: {Reason}")]
     internal static partial void NotMarkedDiverged(this ILogger logger, string reason);
 
+    [LoggerMessage(163, LogLevel.Warning, "This node takes no part in the comparison of states as of log entry {Entry}: {Reason}")]
+    internal static partial void ComparisonLeftOut(this ILogger logger, long entry, string reason);
+
     [LoggerMessage(121, LogLevel.Error, "An unexpected failure in {Where}; it is tried again")]
     internal static partial void Unexpected(this ILogger logger, Exception failure, string where);
 

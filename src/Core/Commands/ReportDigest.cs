@@ -5,7 +5,7 @@ namespace AdvoCache.Core;
 /// <summary>Tells all nodes which digest a node took in a comparison. It changes nothing; what the nodes make of it is not the store's business.</summary>
 /// <param name="Comparison">The log entry in which the digests were taken.</param>
 /// <param name="Node">The node that reports.</param>
-/// <param name="Form">The version of the state image that was hashed: digests of other forms say nothing about each other.</param>
+/// <param name="Form">Its build's <see cref="StateSlice.Form"/>.</param>
 /// <param name="Digest">What it took.</param>
 public readonly record struct ReportDigest(long Comparison, ReadOnlyMemory<byte> Node, long Form, ReadOnlyMemory<byte> Digest) : ICommand<ReportDigest>
 {

@@ -18,12 +18,23 @@ public sealed class StateCopy : IBlockSink, IDisposable
     /// <param name="store">The state, which nobody may change meanwhile.</param>
     /// <param name="blocks">Where the copy lies; disposed of with it.</param>
     public StateCopy(SheetStore store, IBlockStore blocks)
+        : this(store.Index, blocks, sink => StateImage.Write(store, sink))
+    {
+    }
+
+    /// <summary>The same, of a slice only.</summary>
+    public StateCopy(StateSlice slice, IBlockStore blocks)
+        : this(slice.Store.Index, blocks, sink => StateImage.Write(slice, sink))
+    {
+    }
+
+    private StateCopy(LogIndex index, IBlockStore blocks, Action<IBlockSink> write)
     {
         _blocks = blocks;
-        Index = store.Index;
+        Index = index;
         try
         {
-            StateImage.Write(store, this);
+            write(this);
         }
         catch
         {

@@ -13,20 +13,17 @@ public static class StateDigest
     }
 
     /// <summary>The same, of a copy that nobody has read from; afterwards all of it is read.</summary>
-    public static string Of(StateCopy copy)
+    /// <param name="copy">Of a state or a slice.</param>
+    /// <param name="betweenBlocks">Is called every 64 KiB or so.</param>
+    public static string Of(StateCopy copy, Action? betweenBlocks = null)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         while (copy.TryReadNext(out var block))
+        {
             hash.AppendData(block);
+            betweenBlocks?.Invoke();
+        }
         return Convert.ToHexStringLower(hash.GetHashAndReset());
-    }
-
-    /// <summary>The digest of a slice (<see cref="StateImage.WriteSlice"/>), and the number of the sheet to go on from.</summary>
-    public static (string Digest, SheetNumber Next) OfSlice(SheetStore store, SheetNumber from, long maxBytes)
-    {
-        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        var next = StateImage.WriteSlice(store, from, maxBytes, new HashingSink(hash));
-        return (Convert.ToHexStringLower(hash.GetHashAndReset()), next);
     }
 
     private sealed class HashingSink(IncrementalHash hash) : IBlockSink

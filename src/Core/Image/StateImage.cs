@@ -36,23 +36,14 @@ public static class StateImage
         Emit(block, sink);
     }
 
-    /// <summary>
-    /// Writes the header's block and those of the sheets from a number on, whole sheets until they come to <paramref name="maxBytes"/>, but
-    /// one at least. Answers the number of the sheet to go on from; 0 when there is none behind the last one written.
-    /// </summary>
-    public static SheetNumber WriteSlice(SheetStore store, SheetNumber from, long maxBytes, IBlockSink sink)
+    /// <summary>Writes the header's block and those of the slice's sheets.</summary>
+    public static void Write(StateSlice slice, IBlockSink sink)
     {
         var block = NewBlock();
-        WriteHeader(store, block, sink);
-        var counting = new CountingSink(sink);
-        var sessions = store.SessionsFrom(from);
-        foreach (var sheet in store.SheetsFrom(from))
-        {
-            if (counting.Bytes > 0 && counting.Bytes >= maxBytes)
-                return sheet.Number;
-            WriteSheet(sheet, sessions[sheet], block, counting);
-        }
-        return default;
+        WriteHeader(slice.Store, block, sink);
+        var sessions = slice.Store.SessionsFrom(slice.From);
+        foreach (var sheet in slice.Sheets)
+            WriteSheet(sheet, sessions[sheet], block, sink);
     }
 
     /// <summary>Room for one.</summary>
@@ -210,17 +201,6 @@ public static class StateImage
     {
         sink.Take(block.WrittenSpan);
         block.ResetWrittenCount();
-    }
-
-    private sealed class CountingSink(IBlockSink sink) : IBlockSink
-    {
-        internal long Bytes { get; private set; }
-
-        public void Take(ReadOnlySpan<byte> block)
-        {
-            Bytes += block.Length;
-            sink.Take(block);
-        }
     }
 }
 

@@ -84,7 +84,10 @@ internal sealed class ReplicatedStore : IEntryApplier, ICommandObserver
     internal void Listen(IApplyListener listener) => _listener = listener;
 
     /// <summary>What the nodes told of their digests; to be used under <see cref="Gate"/>.</summary>
-    internal DigestComparisons Comparisons { get; init; } = new("", static _ => { }, NullLogger.Instance);
+    internal DigestComparisons Comparisons { get; init; } = new("", NullLogger.Instance);
+
+    /// <summary>Called with the entry of a comparison and the slice of which this node is to report the digest. Under <see cref="Gate"/>.</summary>
+    internal Action<long, StateSlice> DigestOrdered { get; init; } = static (_, _) => { };
 
     /// <summary>Called when the cluster gave up the run that this node had joined with. Under <see cref="Gate"/>.</summary>
     internal Action RunLost { get; set; } = static () => { };
@@ -206,8 +209,8 @@ internal sealed class ReplicatedStore : IEntryApplier, ICommandObserver
         var answered = false;
         if (_store.MembersVersion != _membersVersion)
             NoticeMembers();
-        if (_store.SliceDigest is { } digest)
-            Comparisons.Taken(new(_reaches.Entry, reply.Index, digest), next: new(reply.Number), isLive: _joinedRun != NodeRun.None);
+        if (_store.ToCompare is { } slice && Comparisons.TryBegin(_reaches.Entry, reply.Index, slice.Next, isLive: _joinedRun != NodeRun.None))
+            DigestOrdered(_reaches.Entry, slice);
         if (_store.DigestReport is { } report)
             Comparisons.Reported(report, _store.Nodes);
         if (_ownRuns.Contains(run) && _submissions.Settle(request) is { } submission)

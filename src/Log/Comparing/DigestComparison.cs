@@ -2,19 +2,24 @@ using AdvoCache.Core;
 
 namespace AdvoCache.Log;
 
-/// <summary>One comparison: this node's digest and what the others reported. A node's last report counts.</summary>
-internal sealed class DigestComparison(string self, SliceDigest own)
+/// <summary>One comparison: what this node and the others reported. A node's last report counts.</summary>
+/// <param name="self">This node's name.</param>
+/// <param name="entry">The log entry that ordered it, which names it: unlike the index it does not depend on the state.</param>
+/// <param name="index">The index of the command here.</param>
+internal sealed class DigestComparison(string self, long entry, LogIndex index)
 {
     private readonly SortedDictionary<string, string> _others = new(StringComparer.Ordinal);
+    private string? _own;
 
-    internal long Entry => own.Entry;
+    internal long Entry => entry;
 
-    internal LogIndex Index => own.Index;
+    internal LogIndex Index => index;
 
-    /// <summary>It was said what came of it.</summary>
+    /// <summary>It was said that digests differ.</summary>
     internal bool IsTold { get; set; }
 
-    internal bool IsAlone => _others.Count == 0;
+    /// <summary>This node and another have reported. Until then the verdicts below mean nothing.</summary>
+    internal bool CanBeJudged => _own is not null && _others.Count > 0;
 
     internal bool IsEqual => _others.Values.All(IsOwn);
 
@@ -31,13 +36,19 @@ internal sealed class DigestComparison(string self, SliceDigest own)
         }
     }
 
-    internal void Report(string node, string digest) => _others[node] = digest;
+    internal void Report(string node, string digest)
+    {
+        if (string.Equals(node, self, StringComparison.Ordinal))
+            _own = digest;
+        else
+            _others[node] = digest;
+    }
 
     internal bool HasAll(IReadOnlyList<JoinedNode> nodes)
         => nodes.All(node => string.Equals(node.Name, self, StringComparison.Ordinal) || _others.ContainsKey(node.Name));
 
     /// <summary>All digests with their nodes, for the operator.</summary>
-    public override string ToString() => $"{self} has {own.Digest}, " + string.Join(", ", _others.Select(static other => $"{other.Key} has {other.Value}"));
+    public override string ToString() => $"{self} has {_own}, " + string.Join(", ", _others.Select(static other => $"{other.Key} has {other.Value}"));
 
-    private bool IsOwn(string digest) => string.Equals(digest, own.Digest, StringComparison.Ordinal);
+    private bool IsOwn(string digest) => string.Equals(digest, _own, StringComparison.Ordinal);
 }

@@ -1,4 +1,3 @@
-using System.Text;
 using AdvoCache.Core;
 using Microsoft.Extensions.Logging;
 
@@ -9,7 +8,7 @@ namespace AdvoCache.Log;
 /// agree is the odd one and stops. Invariant: only what this process took after it had joined is reported and judged; what a log
 /// replayed at start says may come from another build, or from a state that was since replaced.
 /// </summary>
-internal sealed class DigestComparisons(string self, Action<ReportDigest> report, ILogger logger)
+internal sealed class DigestComparisons(string self, ILogger logger)
 {
     /// <summary>Later reports than that change nothing.</summary>
     internal const int MaxKept = 16;
@@ -29,33 +28,32 @@ internal sealed class DigestComparisons(string self, Action<ReportDigest> report
     /// <summary>The entry of the last comparison in which digests differed.</summary>
     internal long LastDiffering { get; private set; }
 
-    /// <summary>This node took a digest; it is reported if it is one of this process's time in the cluster.</summary>
-    internal void Taken(SliceDigest own, SheetNumber next, bool isLive)
+    /// <summary>An entry ordered a comparison. True: it is one of this process's time in the cluster, and this node is to report its digest.</summary>
+    internal bool TryBegin(long entry, LogIndex index, SheetNumber next, bool isLive)
     {
         Next = next;
         // Two leaders' orders can meet in an entry, which names one comparison only: the first, on every node.
-        var isFirst = own.Entry > _lastEntry;
-        _lastEntry = own.Entry;
+        var isFirst = entry > _lastEntry;
+        _lastEntry = entry;
         if (!isLive || !isFirst)
-            return;
+            return false;
         foreach (var earlier in _kept)
             Tell(earlier);
         if (_kept.Count == MaxKept)
             _kept.Dequeue();
-        _kept.Enqueue(new(self, own));
-        report(new(own.Entry, Encoding.UTF8.GetBytes(self), StateImage.Version, Convert.FromHexString(own.Digest)));
+        _kept.Enqueue(new(self, entry, index));
+        return true;
     }
 
-    /// <summary>A node told what it took.</summary>
+    /// <summary>A node told what it took. So does this one, through the log: when it stops, the others know why.</summary>
     /// <exception cref="DivergedException">This node is the odd one.</exception>
     internal void Reported(DigestReport told, IReadOnlyList<JoinedNode> nodes)
     {
-        if (told.Form != StateImage.Version || string.Equals(told.Node, self, StringComparison.Ordinal)
-            || _kept.FirstOrDefault(kept => kept.Entry == told.Comparison) is not { } comparison)
-        {
+        if (told.Form != StateSlice.Form || _kept.FirstOrDefault(kept => kept.Entry == told.Comparison) is not { } comparison)
             return;
-        }
         comparison.Report(told.Node, told.Digest);
+        if (!comparison.CanBeJudged)
+            return;
         if (comparison.IsOddHere)
             Stop(comparison);
         if (comparison.HasAll(nodes))
@@ -65,17 +63,17 @@ internal sealed class DigestComparisons(string self, Action<ReportDigest> report
     /// <summary>The state was replaced: what was taken of the former one proves nothing any more.</summary>
     internal void Forget() => _kept.Clear();
 
-    /// <summary>Says what came of a comparison, once: when all have reported, or when the next one begins.</summary>
+    /// <summary>Says what came of a comparison: when all have reported, or when the next one begins. A difference is told once, also if a late report brings it.</summary>
     private void Tell(DigestComparison comparison)
     {
-        if (comparison.IsTold || comparison.IsAlone)
+        if (comparison.IsTold || !comparison.CanBeJudged)
             return;
-        comparison.IsTold = true;
         if (comparison.IsEqual)
         {
             LastAgreed = Math.Max(LastAgreed, comparison.Entry);
             return;
         }
+        comparison.IsTold = true;
         LastDiffering = Math.Max(LastDiffering, comparison.Entry);
         if (comparison.OddElsewhere is { } odd)
             logger.OtherNodeDiverged(odd, comparison.Entry, comparison.Index.Value, comparison.ToString());

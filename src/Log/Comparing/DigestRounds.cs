@@ -8,10 +8,10 @@ namespace AdvoCache.Log;
 /// </summary>
 internal static class DigestRounds
 {
-    /// <summary>How much of the state a slice covers, unless a single sheet is more: the applier waits for so many bytes to be hashed.</summary>
+    /// <summary>How much of the state a slice covers, unless a single sheet is more.</summary>
     private const long SliceBytes = 1 << 20;
 
-    internal static async Task RunAsync(CacheNode node, Func<SheetNumber> next, TimeSpan interval, TimeProvider time, CancellationToken token)
+    internal static async Task RunAsync(CacheNode node, DigestComparisons comparisons, SliceHasher hasher, TimeSpan interval, TimeProvider time, CancellationToken token)
     {
         if (interval == TimeSpan.Zero)
             await Task.Delay(Timeout.InfiniteTimeSpan, time, token);
@@ -21,7 +21,10 @@ internal static class DigestRounds
             // There is nobody to compare with.
             if (node.Read(0, static (store, _) => store.Nodes.Count) < 2)
                 continue;
-            await node.SubmitAsync(new CompareDigests(next(), SliceBytes), SessionId.None).WaitAsync(token);
+            var next = node.Read(comparisons, static (_, comparisons) => comparisons.Next);
+            await node.SubmitAsync(new CompareDigests(next, SliceBytes), SessionId.None).WaitAsync(token);
+            // A large sheet may take longer than the interval.
+            await node.Read(hasher, static (_, hasher) => hasher.Idle).WaitAsync(token);
         }
     }
 }

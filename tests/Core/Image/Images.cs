@@ -12,6 +12,15 @@ internal static class Images
         return sink.Blocks;
     }
 
+    /// <summary>Of a slice; no blocks of none.</summary>
+    internal static List<byte[]> Take(StateSlice? slice)
+    {
+        var sink = new Collector();
+        if (slice is not null)
+            StateImage.Write(slice, sink);
+        return sink.Blocks;
+    }
+
     /// <summary>The store that the blocks hold; null when they were refused.</summary>
     internal static SheetStore? Load(IEnumerable<byte[]> blocks)
     {

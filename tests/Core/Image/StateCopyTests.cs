@@ -19,6 +19,18 @@ public sealed class StateCopyTests
         Assert.Equal(image, Read(copy));
     }
 
+    [Property]
+    public void So_has_the_copy_of_a_slice(Rolls before, Rolls after, byte from, ushort maxBytes)
+    {
+        var state = StepDraw.PeopledStore();
+        before.Play(state);
+        var slice = new StateSlice(state, new(from % 4), maxBytes);
+        var image = Images.Take(slice);
+        using var copy = new StateCopy(slice, new Blocks());
+        after.Play(state);
+        Assert.Equal(image, Read(copy));
+    }
+
     [Property(MaxTest = 20)]
     public void It_stays_as_it_was_while_it_is_read(Rolls before, Rolls between)
     {

@@ -19,10 +19,11 @@ public sealed class StateSliceTests
         SheetNumber next = default;
         do
         {
-            var slice = new Blocks();
-            next = StateImage.WriteSlice(store, next, maxBytes % 2000, slice);
-            Assert.Equal(image[0], slice.Taken[0]);
-            pieces.AddRange(slice.Taken[1..]);
+            var slice = new StateSlice(store, next, maxBytes % 2000);
+            var blocks = Images.Take(slice);
+            Assert.Equal(image[0], blocks[0]);
+            pieces.AddRange(blocks[1..]);
+            next = slice.Next;
         }
         while (next != default);
         // All but the header and the end.
@@ -46,6 +47,18 @@ public sealed class StateSliceTests
         }
         while (next != default);
         Assert.Equal(begins, string.Join(", ", began));
+    }
+
+    /// <summary>A build that cuts elsewhere under the same form would stop healthy nodes beside those of this one: if this fails, the form is to change too.</summary>
+    [Fact]
+    public void The_form_stands_for_where_a_slice_ends()
+    {
+        const int FirstSheetBytes = 1501 + 16 + (3 * 64) + (2 * (4 + 64));
+        var store = ThreeSheets();
+        store.Apply(Order.Open("s1"), new(N1, 4));
+        store.Apply(Order.Lock("door"), new(N1, 1));
+        store.Apply(Order.Await("door"), new(N1, 4));
+        Assert.Equal((102, 2, 3), (StateSlice.Form, Compare(store, default, FirstSheetBytes).Next, Compare(store, default, FirstSheetBytes + 1).Next));
     }
 
     [Fact]
@@ -82,18 +95,18 @@ public sealed class StateSliceTests
         var store = ThreeSheets();
         store.Apply(new CompareDigests(default, 0), SessionId.None);
         store.Apply(new ReportDigest(7, "n2".Utf8(), 2, new byte[] { 0xAB }), SessionId.None);
-        Assert.NotNull(store.SliceDigest);
+        Assert.NotNull(store.ToCompare);
         Assert.Equal(new(7, "n2", 2, "ab"), store.DigestReport);
         store.ClearEvents();
-        Assert.Null(store.SliceDigest);
+        Assert.Null(store.ToCompare);
         Assert.Null(store.DigestReport);
     }
 
-    private static (string? Digest, long Next) Compare(SheetStore store, SheetNumber from, long maxBytes)
+    private static (string Image, long Next) Compare(SheetStore store, SheetNumber from, long maxBytes)
     {
         store.ClearEvents();
         var reply = store.Apply(new CompareDigests(from, maxBytes), SessionId.None);
-        return (store.SliceDigest, reply.Number);
+        return (string.Join(' ', Images.Take(store.ToCompare).Select(Convert.ToHexString)), reply.Number);
     }
 
     /// <summary>Each with a session of the first node, and about 1,500 bytes.</summary>
@@ -108,12 +121,5 @@ public sealed class StateSliceTests
         }
         store.ClearEvents();
         return store;
-    }
-
-    private sealed class Blocks : IBlockSink
-    {
-        internal List<byte[]> Taken { get; } = [];
-
-        public void Take(ReadOnlySpan<byte> block) => Taken.Add(block.ToArray());
     }
 }

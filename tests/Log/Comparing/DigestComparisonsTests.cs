@@ -1,6 +1,5 @@
 using AdvoCache.Core;
 using AdvoCache.Log;
-using AdvoCache.Tests.Core;
 
 namespace AdvoCache.Tests.Log.Comparing;
 
@@ -10,19 +9,32 @@ public sealed class DigestComparisonsTests
     private const string Right = "aa";
     private const string Wrong = "bb";
 
-    private readonly List<ReportDigest> _reported = [];
+    private readonly List<long> _reported = [];
     private readonly LineLog _lines = new();
     private readonly DigestComparisons _comparisons;
     private JoinedNode[] _nodes = [new(new(1), "n1"), new(new(2), "n2"), new(new(3), "n3")];
 
-    public DigestComparisonsTests() => _comparisons = new("n1", _reported.Add, _lines);
+    public DigestComparisonsTests() => _comparisons = new("n1", _lines);
 
     [Fact]
-    public void What_was_taken_is_reported()
+    public void Nothing_is_judged_before_the_nodes_own_report_is_in()
     {
-        Take(7, Right);
-        var report = Assert.Single(_reported);
-        Assert.Equal((7L, "n1", (long)StateImage.Version, Right), (report.Comparison, report.Node.ToArray().Plain(), report.Form, Convert.ToHexStringLower(report.Digest.Span)));
+        Assert.True(Begin(7));
+        Hear(7, "n2", Right);
+        Hear(7, "n3", Right);
+        Take(8, Right);
+        Assert.Equal((0, 0), (_comparisons.LastAgreed, _comparisons.LastDiffering));
+        Hear(7, "n1", Right);
+        Assert.Equal((7, 0), (_comparisons.LastAgreed, _comparisons.LastDiffering));
+    }
+
+    [Fact]
+    public void The_odd_node_stops_also_if_it_is_the_last_to_report()
+    {
+        Begin(7);
+        Hear(7, "n2", Right);
+        Hear(7, "n3", Right);
+        Assert.Throws<DivergedException>(() => Hear(7, "n1", Wrong));
     }
 
     [Fact]
@@ -82,6 +94,18 @@ public sealed class DigestComparisonsTests
     }
 
     [Fact]
+    public void A_difference_is_told_also_if_it_comes_after_two_nodes_have_agreed()
+    {
+        Take(7, Right);
+        Hear(7, "n2", Right);
+        Take(8, Right);
+        Hear(7, "n3", Wrong);
+        Take(9, Right);
+        Assert.Equal([161], _lines.Ids);
+        Assert.Equal(7, _comparisons.LastDiffering);
+    }
+
+    [Fact]
     public void Three_different_digests_stop_nobody()
     {
         Take(7, Right);
@@ -133,8 +157,8 @@ public sealed class DigestComparisonsTests
     public void Digests_of_another_form_say_nothing()
     {
         Take(7, Right);
-        Hear(7, "n2", Wrong, form: StateImage.Version + 1);
-        Hear(7, "n3", Wrong, form: StateImage.Version + 1);
+        Hear(7, "n2", Wrong, form: StateSlice.Form + 1);
+        Hear(7, "n3", Wrong, form: StateSlice.Form + 1);
         Take(8, Right);
         Assert.Empty(_lines.Ids);
     }
@@ -161,8 +185,16 @@ public sealed class DigestComparisonsTests
         Assert.Throws<DivergedException>(() => Hear(2, "n3", Right));
     }
 
-    private void Take(long entry, string digest, bool isLive = true) => _comparisons.Taken(new(entry, new(100), digest), new(8), isLive);
+    private void Take(long entry, string digest, bool isLive = true)
+    {
+        if (!Begin(entry, isLive))
+            return;
+        _reported.Add(entry);
+        Hear(entry, "n1", digest);
+    }
 
-    private void Hear(long entry, string node, string digest, long form = StateImage.Version)
+    private bool Begin(long entry, bool isLive = true) => _comparisons.TryBegin(entry, new(100), new(8), isLive);
+
+    private void Hear(long entry, string node, string digest, long form = StateSlice.Form)
         => _comparisons.Reported(new(entry, node, form, digest), _nodes);
 }

@@ -60,7 +60,7 @@ public sealed class DivergedNodeTests : IDisposable
         for (var entry = first; entry <= last; entry++)
         {
             foreach (var node in new[] { "n2", "n3" })
-                submitted.Add(one.Node.SubmitAsync(new ReportDigest(entry, node.Utf8(), StateImage.Version, new byte[32]), SessionId.None));
+                submitted.Add(one.Node.SubmitAsync(new ReportDigest(entry, node.Utf8(), StateSlice.Form, new byte[32]), SessionId.None));
         }
         await Task.WhenAny(Task.WhenAll(submitted), one.Node.Broken).WaitAsync(Eventually.DefaultTimeout);
     }
