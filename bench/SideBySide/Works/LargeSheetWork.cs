@@ -11,16 +11,21 @@ internal static class LargeSheetWork
     private const int SetsPerSecond = 1_000;
 
     private static readonly RequestWork Neighbour = new("set", 1, 1, 100) { Keys = 100 };
-    private static readonly Meter Counting = new(TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(4));
+    private static readonly Meter Counting = new(TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(5));
     private static readonly TimeSpan AskedAfter = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Settles = TimeSpan.FromSeconds(2);
 
-    /// <summary>What the nodes do by themselves: so often that the large sheet has its turn while sets are counted.</summary>
+    /// <summary>What the nodes do by themselves: so often that the large sheet, every second slice, has a whole turn while sets are counted.</summary>
     internal static async Task MeasureDigestsAsync(AdvoCacheTarget target, Results results)
     {
         target.Settings["ADVO_DIGEST_INTERVAL_SECONDS"] = "2";
         await StartFilledAsync(target);
+        var before = await AgreedAsync();
         await MeasureAsync("whose digests are compared", target, results, static () => Task.CompletedTask);
+        if (await AgreedAsync() == before)
+            throw new IOException($"{target.Name}: no digests agreed.");
+
+        async Task<long> AgreedAsync() => (await target.LeaderStatusAsync()).GetProperty("digestsAgreed").GetInt64();
     }
 
     /// <summary>What its clients ask for.</summary>
@@ -32,7 +37,14 @@ internal static class LargeSheetWork
             new() { Nodes = [target.FollowerAddress], Sheet = AdvoCacheTarget.SheetOf(number, 0), Password = "bench", LocalCopy = false, CreateSheet = false });
         await MeasureAsync("at rest", target, results, static () => Task.CompletedTask);
         await MeasureAsync("that are opened", target, results, () => Task.Run(() => OpenWork.Open(target, number)));
-        await MeasureAsync("of which 111 are deleted by prefix", target, results, () => owner.DeletePrefixAsync("k1234"));
+        await MeasureAsync("of which 111 are deleted by prefix", target, results, () => DeleteAsync("k1234", 111));
+        await MeasureAsync("that are all deleted by prefix", target, results, () => DeleteAsync("k", MemoryWork.Entries - 111));
+
+        async Task DeleteAsync(string prefix, int keys)
+        {
+            if ((await owner.DeletePrefixAsync(prefix)).Deleted != keys)
+                throw new IOException($"{target.Name}: the prefix did not take {keys} keys.");
+        }
     }
 
     /// <summary>Answers the number of the run whose sheet it is, which lingers.</summary>
@@ -55,8 +67,12 @@ internal static class LargeSheetWork
     private static async Task MeasureAsync(string what, AdvoCacheTarget target, Results results, Func<Task> ask)
     {
         var asking = AskLaterAsync();
-        results.Add($"slowest set beside a million entries {what}", target.Name, Neighbour.MeasureSteady(target, Counting, SetsPerSecond).Slowest, "ms");
+        var sample = Neighbour.MeasureSteady(target, Counting, SetsPerSecond);
+        // Sets that still wait are not counted.
+        if (!asking.IsCompleted || sample.Failures > 0)
+            throw new IOException($"{target.Name}: sets were refused or held up to the end beside a million entries {what}.");
         await asking;
+        results.Add($"slowest set beside a million entries {what}", target.Name, sample.Slowest, "ms");
 
         async Task AskLaterAsync()
         {
