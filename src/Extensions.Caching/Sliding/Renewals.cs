@@ -127,7 +127,12 @@ internal sealed class Renewals : IDisposable, IAsyncDisposable
         try
         {
             while (Left(lifetime) is { } left && left > TimeSpan.Zero)
-                await Task.Delay(left < LongestWait ? left : LongestWait, _time, wait.Token).ConfigureAwait(false);
+            {
+                // A timer counts from when it is set, and the quarter may have ended by then.
+                var timer = Task.Delay(left < LongestWait ? left : LongestWait, _time, wait.Token);
+                if (Left(lifetime) > TimeSpan.Zero)
+                    await timer.ConfigureAwait(false);
+            }
         }
         catch (OperationCanceledException) when (_hurrying.IsCancellationRequested && !_end.IsCancellationRequested)
         {

@@ -165,6 +165,19 @@ public sealed class RenewalTests : IDisposable
     }
 
     [Fact]
+    public async Task A_quarter_that_ends_while_its_timer_is_being_set_is_not_waited_for_again()
+    {
+        var start = Now();
+        using var cache = new AdvoCacheDistributedCache(_client, new AdvoCacheDistributedCacheOptions { KeyPrefix = _prefix, Time = new LateTimers(_clock) });
+        await cache.SetAsync("k", Value, Minute);
+        _clock.Advance(TimeSpan.FromSeconds(10));
+
+        Assert.Equal(Value, await cache.GetAsync("k"));
+
+        await Eventually.Until("the other has the new end", () => EndFor(_otherClient) == start + 70_000);
+    }
+
+    [Fact]
     public async Task The_latest_use_counts_whichever_process_tells_of_its_own_first()
     {
         var start = Now();
@@ -247,5 +260,17 @@ public sealed class RenewalTests : IDisposable
     {
         using var parsed = JsonDocument.Parse(json);
         return parsed.RootElement.GetProperty("expires").GetInt64();
+    }
+
+    /// <summary>Whoever sets a timer has been held up for as long as it meant to wait.</summary>
+    private sealed class LateTimers(FakeTimeProvider clock) : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => clock.GetUtcNow();
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            clock.Advance(dueTime);
+            return clock.CreateTimer(callback, state, dueTime, period);
+        }
     }
 }
