@@ -28,23 +28,13 @@ public static class StateImage
     public static void Write(SheetStore store, IBlockSink sink)
     {
         var block = NewBlock();
-        WriteHeader(store, block, sink);
-        var sessions = store.SessionsFrom(default);
-        foreach (var sheet in store.SheetsInOrder())
-            WriteSheet(sheet, sessions[sheet], block, sink);
+        WriteSheets(store, from: default, store.SheetsInOrder(), block, sink);
         block.Write([(byte)BlockKind.End]);
         Emit(block, sink);
     }
 
     /// <summary>Writes the header's block and those of the slice's sheets.</summary>
-    public static void Write(StateSlice slice, IBlockSink sink)
-    {
-        var block = NewBlock();
-        WriteHeader(slice.Store, block, sink);
-        var sessions = slice.Store.SessionsFrom(slice.From);
-        foreach (var sheet in slice.Sheets)
-            WriteSheet(sheet, sessions[sheet], block, sink);
-    }
+    public static void Write(StateSlice slice, IBlockSink sink) => WriteSheets(slice.Store, slice.From, slice.Sheets, NewBlock(), sink);
 
     /// <summary>Room for one.</summary>
     internal static ArrayBufferWriter<byte> NewBlock() => new(BlockBytes + UsualEntryBytes);
@@ -76,6 +66,15 @@ public static class StateImage
             next = entry.Colder;
         }
         return next;
+    }
+
+    /// <summary>The header, and sheets of which none comes before a number.</summary>
+    private static void WriteSheets(SheetStore store, SheetNumber from, IEnumerable<Sheet> sheets, ArrayBufferWriter<byte> block, IBlockSink sink)
+    {
+        WriteHeader(store, block, sink);
+        var sessions = store.SessionsFrom(from);
+        foreach (var sheet in sheets)
+            WriteSheet(sheet, sessions[sheet], block, sink);
     }
 
     private static void WriteHeader(SheetStore store, ArrayBufferWriter<byte> block, IBlockSink sink)
