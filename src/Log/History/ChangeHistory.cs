@@ -8,6 +8,7 @@ namespace AdvoCache.Log;
 /// The latest changes of all sheets as this node applied them, so that a client that was away can hear what it missed. Bounded by changes
 /// a sheet and by bytes in all; over that the oldest go. Invariant: of each sheet it holds every change after some index, and knows that index.
 /// To be used under the store's gate. A change costs O(1), and memory only until the bounds are reached.
+/// Dropping a sheet costs O(1) too: its changes go a few with each new one, and before any that a client could ask for (docs/adr/0076).
 /// </summary>
 public sealed class ChangeHistory
 {
@@ -18,9 +19,13 @@ public sealed class ChangeHistory
     private const int MaxBlocksPart = 2;
     private const int MinBlocks = 8;
 
+    /// <summary>More than one: sheets share blocks, so few of these are free before the last dropped sheet is forgotten, and new changes take new ones until then.</summary>
+    internal const int DroppedPerChange = 8;
+
     private readonly Dictionary<SheetNumber, int> _bySheet = [];
     private readonly List<Trail?> _trails = [];
     private readonly Stack<int> _freeTrails = new();
+    private readonly Queue<int> _droppedTrails = new();
     private readonly SlotPool _slots = new();
     private readonly ByteBlocks _blocks = new();
     private readonly int _maxChangesPerSheet;
@@ -41,7 +46,7 @@ public sealed class ChangeHistory
     /// <summary>Of the memory in which keys and values lie.</summary>
     internal long BytesOfBlocks => _blocks.BytesInUse;
 
-    /// <summary>Changes of all sheets.</summary>
+    /// <summary>Changes of all sheets, with what is left of dropped ones.</summary>
     internal int Count { get; private set; }
 
     private bool IsOn => _maxChangesPerSheet > 0 && _maxBytes > 0;
@@ -95,6 +100,7 @@ public sealed class ChangeHistory
         _bySheet.Clear();
         _trails.Clear();
         _freeTrails.Clear();
+        _droppedTrails.Clear();
         _slots.Clear();
         _blocks.Clear();
         _oldest = _newest = SlotPool.None;
@@ -107,12 +113,19 @@ public sealed class ChangeHistory
 
     private void Add(SheetNumber sheet, in Event change)
     {
+        for (var step = 0; step < DroppedPerChange && _droppedTrails.Count > 0; step++)
+            ForgetDropped();
         var number = TrailOf(sheet);
         if (_trails[number] is { } trail && trail.Count == _maxChangesPerSheet)
             Forget(trail.Oldest);
         Link(number, change);
         while (Bytes > _maxBytes || (Count > 0 && _blocks.BytesInUse > Math.Max(_maxBytes * MaxBlocksPart, ByteBlocks.BlockBytes * (long)MinBlocks)))
-            Forget(_oldest);
+        {
+            if (_droppedTrails.Count > 0)
+                ForgetDropped();
+            else
+                Forget(_oldest);
+        }
     }
 
     private int TrailOf(SheetNumber sheet)
@@ -180,16 +193,21 @@ public sealed class ChangeHistory
 
     private void Drop(SheetNumber sheet)
     {
-        if (!_bySheet.Remove(sheet, out var number))
+        if (_bySheet.Remove(sheet, out var number))
+            _droppedTrails.Enqueue(number);
+    }
+
+    /// <summary>Forgets a change of the sheet that was dropped first, and its trail if none is left.</summary>
+    private void ForgetDropped()
+    {
+        var number = _droppedTrails.Peek();
+        var trail = _trails[number]!; // it stays while it is in the queue
+        if (trail.Count > 0)
+            Forget(trail.Oldest);
+        if (trail.Count > 0)
             return;
-        for (var at = _trails[number]!.Oldest; at != SlotPool.None;)
-        {
-            var newer = _slots[at].NewerOfSheet;
-            Release(at);
-            at = newer;
-        }
         _trails[number] = null;
-        _freeTrails.Push(number);
+        _freeTrails.Push(_droppedTrails.Dequeue());
     }
 
     /// <summary>Takes a change out of the order of all changes and gives its slot back.</summary>

@@ -120,7 +120,7 @@ public sealed class ChangeHistoryTests
     }
 
     [Fact]
-    public void A_dropped_sheet_gives_its_room_back_and_a_new_one_of_the_name_begins_anew()
+    public void A_dropped_sheet_gives_its_room_to_the_next_change_and_a_new_one_of_the_name_begins_anew()
     {
         var scene = new HistoryScene();
         scene.Set("keeps", "k");
@@ -128,10 +128,63 @@ public sealed class ChangeHistoryTests
         for (var number = 0; number < 5; number++)
             scene.Set("s", "k");
         scene.Drop("s");
-        Assert.Equal(before, (scene.History.Count, scene.History.Bytes));
         var again = scene.Set("s", "k");
+        Assert.Equal((2 * before.Count, 2 * before.Bytes), (scene.History.Count, scene.History.Bytes));
         Assert.Equal([$"KeySet k 1@{again.Value}"], scene.Missed("s", LogIndex.None));
         Assert.Single(scene.Missed("keeps", LogIndex.None)!);
+    }
+
+    [Fact]
+    public void The_changes_of_a_dropped_sheet_go_a_few_at_a_time_and_are_told_to_nobody()
+    {
+        const int Changes = 100;
+        var scene = new HistoryScene();
+        for (var number = 0; number < Changes; number++)
+            scene.Set("s", "secret");
+        scene.Drop("s");
+        Assert.Equal(Changes, scene.History.Count);
+        var again = scene.Set("s", "k");
+        Assert.Equal(Changes + 1 - ChangeHistory.DroppedPerChange, scene.History.Count);
+        Assert.Equal([$"KeySet k 1@{again.Value}"], scene.Missed("s", LogIndex.None));
+    }
+
+    [Fact]
+    public void A_snapshot_leaves_nothing_of_a_dropped_sheet_to_forget()
+    {
+        var scene = new HistoryScene();
+        scene.Set("gone", "k");
+        var last = scene.Set("s", "k");
+        scene.Drop("gone");
+        scene.History.Restart(scene.Store);
+        var next = scene.Set("s", "k");
+        Assert.Null(scene.Missed("s", LogIndex.None));
+        Assert.Equal([$"KeySet k 1@{next.Value}"], scene.Missed("s", last));
+    }
+
+    /// <summary>The model is a list that a sheet's changes leave when it is dropped. Some changes need the room of many.</summary>
+    [Fact]
+    public void Dropped_sheets_cost_the_others_no_change()
+    {
+        const int MaxBytes = 10_000;
+        var scene = new HistoryScene(maxBytes: MaxBytes);
+        List<(string Sheet, LogIndex Index, string Value)> model = [];
+        var random = new Random(1);
+        for (var round = 0; round < 5_000; round++)
+        {
+            var sheet = $"s{random.Next(4)}";
+            if (random.Next(40) == 0)
+            {
+                scene.Drop(sheet);
+                model.RemoveAll(change => change.Sheet == sheet);
+                continue;
+            }
+            var value = new string('1', random.Next(30) == 0 ? random.Next(1, MaxBytes) : 1);
+            model.Add((sheet, scene.Set(sheet, "k", value), value));
+            while (model.Sum(static change => ChangeHistory.OverheadBytes + 1 + change.Value.Length) > MaxBytes)
+                model.RemoveAt(0);
+            foreach (var kept in model.GroupBy(static change => change.Sheet))
+                Assert.Equal(kept.Select(static change => $"KeySet k {change.Value}@{change.Index.Value}"), scene.Missed(kept.Key, new(kept.First().Index.Value - 1)));
+        }
     }
 
     [Fact]
@@ -204,7 +257,8 @@ public sealed class ChangeHistoryTests
     public void In_any_order_of_changes_the_bounds_hold_and_nothing_leaks()
     {
         const int MaxBytes = 20_000;
-        var scene = new HistoryScene(maxChanges: 40, maxBytes: MaxBytes);
+        const int MaxChanges = 40;
+        var scene = new HistoryScene(MaxChanges, MaxBytes);
         var random = new Random(1);
         for (var round = 0; round < 20_000; round++)
         {
@@ -217,6 +271,8 @@ public sealed class ChangeHistoryTests
         }
         for (var sheet = 0; sheet < 8; sheet++)
             scene.Drop($"s{sheet}");
-        Assert.Equal((0, 0L), (scene.History.Count, scene.History.Bytes));
+        for (var number = 0; number < MaxChanges; number++)
+            scene.Set("last", "k");
+        Assert.Equal((MaxChanges, MaxChanges * (ChangeHistory.OverheadBytes + 2L)), (scene.History.Count, scene.History.Bytes));
     }
 }
