@@ -35,7 +35,7 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
     private static readonly FanOutWork[] FanOuts = [new(100, 1), new(100, 32), PacedFanOut];
 
     /// <summary>Works that start what they measure themselves.</summary>
-    private static readonly string[] OwnSystems = ["alone", "memory", "growth", "large", "follow"];
+    private static readonly string[] OwnSystems = ["alone", "memory", "growth", "large", "dropped", "follow"];
 
     private readonly Results _results = new();
     private readonly Meter _meter = new(TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(parsed.GetValue(options.Seconds)));
@@ -114,6 +114,8 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
             await MeasureGrowthAsync();
         if (works.Contains("large"))
             await MeasureLargeSheetAsync();
+        if (works.Contains("dropped"))
+            await EachBuildAsync(DroppedSheetsWork.MeasureAsync);
         if (works.Contains("follow"))
             await MeasureFollowingAsync();
     }
@@ -133,9 +135,12 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
 
     private async Task MeasureLargeSheetAsync()
     {
-        foreach (var measure in new[] { LargeSheetWork.MeasureDigestsAsync, LargeSheetWork.MeasureRequestsAsync })
-            await OneAtATimeAsync(Roomy, target => target is AdvoCacheTarget cluster ? measure(cluster, _results) : Task.CompletedTask);
+        await EachBuildAsync(LargeSheetWork.MeasureDigestsAsync);
+        await EachBuildAsync(LargeSheetWork.MeasureRequestsAsync);
     }
+
+    private Task EachBuildAsync(Func<AdvoCacheTarget, Results, Task> measure)
+        => OneAtATimeAsync(Roomy, target => target is AdvoCacheTarget cluster ? measure(cluster, _results) : Task.CompletedTask);
 
     /// <summary>Three nodes that keep a million entries in a sheet.</summary>
     private AdvoCacheTarget Roomy(string name, string program) => new(name, program, 3, Placement.Leader, Scratch)
