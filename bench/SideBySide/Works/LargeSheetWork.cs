@@ -8,9 +8,6 @@ namespace AdvoCache.Bench.Works;
 /// <summary>One tenant has a million entries, and something looks at all of them. How long does another tenant's slowest set wait?</summary>
 internal static class LargeSheetWork
 {
-    private const int SetsPerSecond = 1_000;
-
-    private static readonly RequestWork Neighbour = new("set", 1, 1, 100) { Keys = 100 };
     private static readonly Meter Counting = new(TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(5));
     private static readonly TimeSpan AskedAfter = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Settles = TimeSpan.FromSeconds(2);
@@ -67,7 +64,7 @@ internal static class LargeSheetWork
     private static async Task MeasureAsync(string what, AdvoCacheTarget target, Results results, Func<Task> ask)
     {
         var asking = AskLaterAsync();
-        var sample = Neighbour.MeasureSteady(target, Counting, SetsPerSecond);
+        var sample = QuietTenant.Measure(target, Counting);
         // Sets that still wait are not counted.
         if (!asking.IsCompleted || sample.Failures > 0)
             throw new IOException($"{target.Name}: sets were refused or held up to the end beside a million entries {what}.");
