@@ -10,7 +10,7 @@ namespace AdvoCache.Extensions.Caching.Sliding;
 /// <summary>
 /// Tells the cluster of uses that move a sliding expiration: once for a quarter of the sliding span, however many they are, at the end of that quarter if they come
 /// within it. Of several processes one writes in a quarter; what the others know of later uses goes with the next. Invariant: only the very value that was read is renewed,
-/// never one that was deleted or overwritten meanwhile; what waits for its quarter to end keeps no value in memory, and is one for a key.
+/// never one that was deleted or overwritten meanwhile; what waits for its quarter to end keeps no value in memory, and gives way to a newer value of its key only.
 /// </summary>
 internal sealed class Renewals : IDisposable, IAsyncDisposable
 {
@@ -90,7 +90,7 @@ internal sealed class Renewals : IDisposable, IAsyncDisposable
         try
         {
             if (Left(lifetime) > TimeSpan.Zero)
-                await WaitAsync(key, lifetime).ConfigureAwait(false);
+                await WaitAsync(key, value, lifetime).ConfigureAwait(false);
             if (value.TryGetTarget(out var json))
                 await RenewNowAsync(key, json, lifetime, uses).ConfigureAwait(false);
         }
@@ -106,14 +106,15 @@ internal sealed class Renewals : IDisposable, IAsyncDisposable
 
     private TimeSpan Left(Lifetime lifetime) => TimeSpan.FromMilliseconds(lifetime.RenewalDue - _time.GetUtcNow().ToUnixTimeMilliseconds());
 
-    private async Task WaitAsync(string key, Lifetime lifetime)
+    private async Task WaitAsync(string key, WeakReference<byte[]> value, Lifetime lifetime)
     {
         using var wait = CancellationTokenSource.CreateLinkedTokenSource(_end, _hurrying.Token);
         CancellationTokenSource? before = null;
         _waits.AddOrUpdate(key, wait, (_, known) =>
         {
-            before = known;
-            return wait;
+            // A reader that was held up may come with an older value than the one that waits. Then both wait.
+            before = IsPresent(key, value) ? known : null;
+            return before is null ? known : wait;
         });
         try
         {
@@ -143,6 +144,8 @@ internal sealed class Renewals : IDisposable, IAsyncDisposable
             _waits.TryRemove(new(key, wait));
         }
     }
+
+    private bool IsPresent(string key, WeakReference<byte[]> value) => value.TryGetTarget(out var json) && _client.TryGetRaw(key, out var stored) && stored.Span.Overlaps(json);
 
     private async Task RenewNowAsync(string key, byte[] json, Lifetime lifetime, Uses uses)
     {

@@ -165,6 +165,28 @@ public sealed class RenewalTests : IDisposable
     }
 
     [Fact]
+    public async Task A_newer_value_of_a_key_is_told_of_though_a_reader_of_the_older_one_is_late()
+    {
+        var start = Now();
+        var time = new HeldUp(_clock);
+        using var cache = new AdvoCacheDistributedCache(_client, new AdvoCacheDistributedCacheOptions { KeyPrefix = _prefix, Time = time });
+        await cache.SetAsync("k", Value, Minute);
+        time.Meanwhile = () =>
+        {
+            cache.Set("k", [9], Minute);
+            _clock.Advance(TimeSpan.FromSeconds(10));
+            Assert.Equal([9], cache.Get("k"));
+        };
+        Assert.Equal(Value, await cache.GetAsync("k"));
+        for (var i = 0; i < Rounds; i++)
+            await VersionAsync();
+
+        _clock.Advance(TimeSpan.FromSeconds(5));
+
+        await Eventually.Until("the other has the new end", () => EndFor(_otherClient) == start + 70_000);
+    }
+
+    [Fact]
     public async Task A_quarter_that_ends_while_its_timer_is_being_set_is_not_waited_for_again()
     {
         var start = Now();
@@ -260,6 +282,21 @@ public sealed class RenewalTests : IDisposable
     {
         using var parsed = JsonDocument.Parse(json);
         return parsed.RootElement.GetProperty("expires").GetInt64();
+    }
+
+    /// <summary>Whoever asks for the time next is held up while something else happens.</summary>
+    private sealed class HeldUp(FakeTimeProvider clock) : TimeProvider
+    {
+        internal Action? Meanwhile { get; set; }
+
+        public override DateTimeOffset GetUtcNow()
+        {
+            (var meanwhile, Meanwhile) = (Meanwhile, null);
+            meanwhile?.Invoke();
+            return clock.GetUtcNow();
+        }
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) => clock.CreateTimer(callback, state, dueTime, period);
     }
 
     /// <summary>Whoever sets a timer has been held up for as long as it meant to wait.</summary>
