@@ -95,6 +95,16 @@ internal sealed class ContentPages
             NoteIfSparse(place.Page);
     }
 
+    /// <summary>Copies a record that lies in a page with too little in it to a new one, and gives it up.</summary>
+    internal void MoveIfSparse(ref ContentPlace place)
+    {
+        if (place.IsNone || !IsSparse(place.Page))
+            return;
+        var content = this[place];
+        Remove(place);
+        place = Add(content.Key, content.Value);
+    }
+
     /// <summary>A page that has too little in it: its owner is to add again what is left of it, and to drop it.</summary>
     internal bool TryFindSparse(out int page)
     {

@@ -41,6 +41,9 @@ internal sealed class EndOrder(SlotBlocks<EntrySlot> slots)
         (removed.Earlier, removed.Later) = (NotQueued, HeapPlace.Outside);
     }
 
+    /// <summary>Removes many slots that are not in the queue at once, in O(n).</summary>
+    internal void RemoveFromHeap(Predicate<int> goes) => _heap.RemoveAll(goes);
+
     private bool TryQueue(int slot)
     {
         if (!FitsLast(slot))

@@ -41,6 +41,26 @@ internal sealed class IndexedHeap<T, TOrder>(TOrder order)
             Rise(last, Sink(last, place));
     }
 
+    /// <summary>Removes the items that match and builds the heap anew from its leaves, in O(n) (Floyd, 1964).</summary>
+    internal void RemoveAll(Predicate<T> matches)
+    {
+        var items = _items.AsSpan(0, Count);
+        Count = 0;
+        foreach (var item in items)
+        {
+            if (matches(item))
+                order.PlaceOf(item) = HeapPlace.Outside;
+            else
+                Put(item, Count++);
+        }
+        items[Count..].Clear();
+        for (var place = (Count / 2) - 1; place >= 0; place--)
+        {
+            var item = _items[place];
+            Put(item, Sink(item, place));
+        }
+    }
+
     private void Put(T item, int place)
     {
         _items[place] = item;

@@ -54,6 +54,19 @@ internal sealed class KeyTable(SlotBlocks<EntrySlot> slots, ContentPages content
         slots[before].NextInBucket = removed.NextInBucket;
     }
 
+    /// <summary>Forgets all slots and takes those that are filled in.</summary>
+    internal void Rebuild()
+    {
+        for (var bucket = 0; bucket < _buckets.Count; bucket++)
+            _buckets[bucket] = 0;
+        Count = 0;
+        for (var slot = 0; slot < slots.Count; slot++)
+        {
+            if (!slots[slot].Content.IsNone)
+                Add(slot);
+        }
+    }
+
     /// <summary>Adds the bucket that shares the keys of an earlier one.</summary>
     private void AddBucket()
     {

@@ -1,3 +1,5 @@
+using System.Collections;
+
 namespace AdvoCache.Core;
 
 /// <summary>
@@ -11,6 +13,9 @@ public sealed class LruMap : IEntrySlots
 
     private const int SparseSlotsPerEntry = 8;
     private const int None = EntrySlot.None;
+
+    /// <summary>A sweep passes about so many slots in the time that it takes to remove one entry by itself.</summary>
+    private const int SweptSlotsPerRemoval = 5;
 
     private readonly SlotBlocks<EntrySlot> _slots = new();
     private readonly ContentPages _contents = new();
@@ -145,22 +150,15 @@ public sealed class LruMap : IEntrySlots
     internal void Heat(in Entry entry) => _byUse.Heat(entry.Slot);
 
     /// <summary>Removes an entry; its content stays as it is for whoever holds it.</summary>
-    internal void Remove(in Entry entry) => Remove([entry.Slot]);
+    internal void Remove(in Entry entry) => RemoveEach([entry.Slot]);
 
-    /// <summary>The same for the entries in these slots, in this order. Pages are tidied behind the last, so that nothing is moved that is about to go.</summary>
+    /// <summary>The same for the entries in these slots, which become free in this order.</summary>
     internal void Remove(ReadOnlySpan<int> slots)
     {
-        foreach (var slot in slots)
-        {
-            _byKey.Remove(slot);
-            _ends.Remove(slot);
-            _byUse.Unlink(slot);
-            Bytes -= ContentIn(slot).Length;
-            _contents.Remove(_slots[slot].Content);
-            _slots[slot] = default;
-            _freeSlots.Add(slot);
-        }
-        EmptySparsePages();
+        if (slots.Length > SlotCount / SweptSlotsPerRemoval)
+            Sweep(slots);
+        else
+            RemoveEach(slots);
     }
 
     /// <summary>Puts back what a state image holds: entries hottest first, in their slots, then the free slots in order. False: it cannot be.</summary>
@@ -223,6 +221,47 @@ public sealed class LruMap : IEntrySlots
         _contents.Remove(known.Content);
         known.Content = _contents.Add(key, value);
         EmptySparsePages();
+    }
+
+    /// <summary>Pages are tidied behind the last, so that nothing is moved that is about to go.</summary>
+    private void RemoveEach(ReadOnlySpan<int> slots)
+    {
+        foreach (var slot in slots)
+        {
+            _byKey.Remove(slot);
+            Empty(slot);
+            _freeSlots.Add(slot);
+        }
+        EmptySparsePages();
+    }
+
+    /// <summary>Leaves the same state as <see cref="RemoveEach"/>, but goes through all slots as they lie in memory and searches for nothing (docs/adr/0077).</summary>
+    private void Sweep(ReadOnlySpan<int> slots)
+    {
+        var goes = new BitArray(SlotCount);
+        foreach (var slot in slots)
+            goes[slot] = true;
+        _ends.RemoveFromHeap(slot => goes[slot]);
+        for (var slot = 0; slot < SlotCount; slot++)
+        {
+            if (goes[slot])
+                Empty(slot);
+        }
+        _freeSlots.AddRange(slots);
+        _byKey.Rebuild();
+        for (var slot = 0; slot < SlotCount; slot++)
+            _contents.MoveIfSparse(ref _slots[slot].Content);
+        EmptySparsePages();
+    }
+
+    /// <summary>Takes the entry out of all but the table of keys.</summary>
+    private void Empty(int slot)
+    {
+        _ends.Remove(slot);
+        _byUse.Unlink(slot);
+        Bytes -= ContentIn(slot).Length;
+        _contents.Remove(_slots[slot].Content);
+        _slots[slot] = default;
     }
 
     private bool IsLent(LogIndex version) => version <= _lentForGood || (_lent is { IsReturned: false } && version <= _lent.UpTo);

@@ -25,6 +25,25 @@ public sealed class WholeSheetTests
     }
 
     [Theory]
+    [InlineData(5)]
+    [InlineData(30)]
+    [InlineData(70)]
+    [InlineData(100)]
+    public void Entries_that_are_removed_together_leave_what_they_do_one_by_one(int percent)
+    {
+        var (together, singly) = (Shuffled(had: 3000, left: 2500).Sheet.Entries, Shuffled(had: 3000, left: 2500).Sheet.Entries);
+        var random = new Random(percent);
+        int[] slots = [.. Enumerable.Range(0, 3000).Where(slot => together.TryFind(slot, out _) && random.Next(100) < percent)];
+        random.Shuffle(slots);
+
+        together.Remove(slots);
+        foreach (var slot in slots)
+            singly.Remove([slot]);
+
+        Assert.Equal(TakeApart(singly), TakeApart(together));
+    }
+
+    [Theory]
     [MemberData(nameof(Sheets))]
     public void Live_entries_are_read_hottest_first_as_they_were(int had, int left)
     {
@@ -70,6 +89,23 @@ public sealed class WholeSheetTests
         for (var key = 0; key < 3000; key += 100)
             Assert.Equal(value + key, scene.Value($"stays{key}"));
         Assert.InRange(scene.Sheet.Entries.PageBytes, 30_000, 2 * 64 * 1024);
+    }
+
+    /// <summary>All that can be seen of them: by key, by use, and by end, with sets in between.</summary>
+    private static List<string> TakeApart(LruMap entries)
+    {
+        List<string> seen = [$"{entries.Count} of {entries.Bytes} bytes", string.Join(' ', entries.FreeSlots)];
+        for (var key = 0; key < 3000; key++)
+        {
+            seen.Add(entries.TryFind($"k{key}".Utf8(), out var found) ? $"{found.Value.Plain()} in {found.Slot}" : "none");
+            if (key % 7 == 0)
+                entries.EndAt(entries.Put($"k{key}".Utf8(), "0"u8, new(100_000 + key)), new(key % 10));
+        }
+        foreach (var entry in entries.HottestFirst)
+            seen.Add(entry.Key.Plain());
+        for (; entries.Count > 0; entries.Remove(entries.FirstToEnd))
+            seen.Add(entries.FirstToEnd.Key.Plain());
+        return seen;
     }
 
     /// <summary>Its entries end after 1 to 10 ms.</summary>
