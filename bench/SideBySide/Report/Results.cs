@@ -31,8 +31,6 @@ internal sealed class Results
 
     internal IEnumerable<Sample> Rounds(string work, string target) => _samples.Where(sample => sample.Work == work && sample.Target == target);
 
-    internal Sample? Find(string work, string target) => Medians.FirstOrDefault(sample => sample.Work == work && sample.Target == target);
-
     internal double? Figure(string work, string target)
     {
         var figures = _figures.Where(figure => figure.Work == work && figure.Target == target).Select(static figure => figure.Figure).Order().ToArray();

@@ -4,7 +4,7 @@ using AdvoCache.Bench.Works;
 
 namespace AdvoCache.Bench.Report;
 
-/// <summary>What is asked of AdvoCache, as ratios to others in the same run, and what was reached: by the medians, which decide, and by single rounds, which show how certain that is.</summary>
+/// <summary>What is asked of AdvoCache, as ratios to others in the same run, and what was reached: by the medians, which decide, and how certain that is.</summary>
 internal static class TargetsTable
 {
     private const string Leader = "advocache 3";
@@ -14,7 +14,7 @@ internal static class TargetsTable
 
     internal static string Of(Results results)
     {
-        var text = new StringBuilder("## Targets\n\n| what | asked | reached | | single rounds | of them met |\n|---|---|---|---|---|---|\n");
+        var text = new StringBuilder("## Targets\n\n| what | asked | reached | | 95 % interval | single rounds | of them met |\n|---|---|---|---|---|---|---|\n");
         var empty = text.Length;
         Rate("set 64x1 100 B", Leader, "echo", 0.75);
         Rate("set 64x1 100 B", Leader, "redis WAIT 1", 1.0);
@@ -53,15 +53,20 @@ internal static class TargetsTable
 
         void Compare(string what, string work, string target, string peer, Func<Sample, Sample, double> ratio, double asked, bool atMost)
         {
-            if (results.Find(work, target) is { } own && results.Find(work, peer) is { } other)
-                Own(what, ratio(own, other), asked, atMost, [.. results.Rounds(work, target).Zip(results.Rounds(work, peer), ratio)]);
+            (Sample Own, Sample Other)[] rounds = [.. results.Rounds(work, target).Zip(results.Rounds(work, peer))];
+            if (rounds.Length > 0)
+                Own(what, OfMedians(rounds), asked, atMost, [.. rounds.Select(round => ratio(round.Own, round.Other))], Bootstrap.Interval(rounds, OfMedians));
+
+            double OfMedians((Sample Own, Sample Other)[] some)
+                => ratio(Sample.Median([.. some.Select(static round => round.Own)]), Sample.Median([.. some.Select(static round => round.Other)]));
         }
 
-        void Own(string what, double? reached, double asked, bool atMost, double[]? rounds = null)
+        void Own(string what, double? reached, double asked, bool atMost, double[]? rounds = null, (double Low, double High)? interval = null)
         {
             if (reached is not { } figure)
                 return;
             text.Append(CultureInfo.InvariantCulture, $"| {what} | {(atMost ? "at most" : "at least")} {asked} | {figure:F2} | {(Meets(figure) ? "yes" : "**no**")} |");
+            text.Append(interval is var (low, high) ? string.Create(CultureInfo.InvariantCulture, $" {low:F2} to {high:F2} |") : " |");
             if (rounds is null)
                 text.Append(" | |\n");
             else
