@@ -44,6 +44,10 @@ internal sealed class Parcel
 
     internal int Count => _items.Count;
 
+    internal int Bytes => _body.WrittenCount;
+
+    internal ulong LastRequest => _items[^1].Request;
+
     /// <summary>Empties it for another use. Nobody else may hold it any more.</summary>
     internal void Reset(NodeRun run)
     {

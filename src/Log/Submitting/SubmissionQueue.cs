@@ -20,6 +20,7 @@ internal sealed class SubmissionQueue
     private readonly Lock _gate = new();
     private readonly Stack<LinkedListNode<Parcel>> _spares = new(MaxSpares);
     private readonly LinkedList<Parcel> _parcels = [];
+    private readonly SendWindow _window = new();
     private readonly TimeProvider _time;
     private readonly long _start;
     private readonly long _timeoutMs;
@@ -63,11 +64,13 @@ internal sealed class SubmissionQueue
         return true;
     }
 
-    /// <summary>The next parcel to send, now counted as sent; null when all are.</summary>
+    /// <summary>The next parcel to send, now counted as sent; null when all are, or the <see cref="SendWindow"/> is full.</summary>
     internal Parcel? TakeUnsent()
     {
         lock (_gate)
         {
+            if (_window.IsFull)
+                return null;
             for (var node = FirstUnsent(); node is not null; node = FirstUnsent())
             {
                 if (node.Value.IsSettled)
@@ -79,6 +82,7 @@ internal sealed class SubmissionQueue
                 if (node.Value.HasSettled)
                     node.Value = node.Value.Remainder();
                 node.Value.Number = ++_lastParcel;
+                _window.Add(node.Value);
                 return node.Value;
             }
             return null;
@@ -93,6 +97,7 @@ internal sealed class SubmissionQueue
     {
         lock (_gate)
         {
+            _window.CutAfter(lastReceived);
             for (var node = _parcels.First; node is not null; node = node.Next)
             {
                 if (node.Value.IsSent && node.Value.Number > lastReceived)
@@ -107,8 +112,10 @@ internal sealed class SubmissionQueue
     {
         List<Submission>? passedOver = null;
         Submission? found = null;
+        bool maySendAgain;
         lock (_gate)
         {
+            maySendAgain = _window.SlideTo(request);
             while (found is null && _parcels.First is { } node)
             {
                 if (node.Value.TrySettleFirst(request, out var settled))
@@ -132,6 +139,8 @@ internal sealed class SubmissionQueue
                 }
             }
         }
+        if (maySendAgain)
+            Work.Raise();
         // The log keeps the order of submission, so there are none; if there ever were, nobody may be left waiting.
         passedOver?.ForEach(static waiter => waiter.Failed(maybe: true));
         return found;
@@ -141,7 +150,13 @@ internal sealed class SubmissionQueue
     internal void FailOverdue() => Fail(NowMs(), sentOnly: false);
 
     /// <summary>Fails what was sent: the state was replaced by a snapshot that may or may not contain it.</summary>
-    internal void FailSent() => Fail(long.MaxValue, sentOnly: true);
+    internal void FailSent()
+    {
+        Fail(long.MaxValue, sentOnly: true);
+        lock (_gate)
+            _window.CutAfter(0);
+        Work.Raise();
+    }
 
     /// <summary>Fails everything: the node stops.</summary>
     internal void FailAll() => Fail(long.MaxValue, sentOnly: false);

@@ -1,0 +1,39 @@
+namespace AdvoCache.Log;
+
+/// <summary>
+/// The parcels that were sent to the leader and have not come back through the log, whether or not somebody still waits for them: the leader holds them all the same (docs/adr/0078).
+/// Guarded by its owner's lock.
+/// </summary>
+internal sealed class SendWindow
+{
+    /// <summary>Several times what a leader has on its way at once.</summary>
+    internal const int MaxBytes = 4 * 1024 * 1024;
+
+    private Queue<(long Number, ulong LastRequest, int Bytes)> _sent = new();
+    private long _bytes;
+
+    /// <summary>Otherwise one more may be sent, however large.</summary>
+    internal bool IsFull => _bytes >= MaxBytes;
+
+    internal void Add(Parcel parcel)
+    {
+        _sent.Enqueue((parcel.Number, parcel.LastRequest, parcel.Bytes));
+        _bytes += parcel.Bytes;
+    }
+
+    /// <summary>Forgets those that end with this request or before. True: it was full, and is no longer.</summary>
+    internal bool SlideTo(ulong request)
+    {
+        var wasFull = IsFull;
+        while (_sent.TryPeek(out var first) && first.LastRequest <= request)
+            _bytes -= _sent.Dequeue().Bytes;
+        return wasFull && !IsFull;
+    }
+
+    /// <summary>Forgets those behind the parcel of this number; 0: all.</summary>
+    internal void CutAfter(long number)
+    {
+        _sent = new(_sent.Where(sent => sent.Number <= number));
+        _bytes = _sent.Sum(static sent => (long)sent.Bytes);
+    }
+}
