@@ -29,6 +29,8 @@ internal sealed class VolumeDuty(RaftNode raft, DurableLog log, VolumeGuard volu
     private async Task LookAsync(CancellationToken token)
     {
         volume.LookAgain();
+        if (volume.LacksRoom)
+            log.MakeRoom();
         // A slow disk is no reason: another node's may be the same.
         var hangs = log.WaitsForMedium >= patience;
         if (!volume.IsFull && !hangs)

@@ -77,6 +77,30 @@ public sealed class FullVolumeTests(ITestOutputHelper output) : IAsyncLifetime
         await Cluster.WaitForEqualDigests();
     }
 
+    /// <summary>The first node takes a snapshot at 21 MiB of log, and holds it back until 37; then it has spare files.</summary>
+    [Theory]
+    [InlineData(24, "*.snapshot")]
+    [InlineData(39, "*.spare")]
+    public async Task A_full_node_gives_up_the_files_that_it_can_do_without(int logMiB, string files)
+    {
+        if (_cluster is null)
+        {
+            output.WriteLine("Skipped: this user cannot mount a tmpfs, which the test needs for a volume of a few megabytes.");
+            return;
+        }
+        var full = Cluster.Nodes[0];
+        await using var client = await TestClient.Open(full, Sheet, Password);
+        for (var i = 0; i < logMiB * 16; i++)
+            Assert.True((await client.Set("k", new string('v', 64 * 1024))).Succeeded());
+        await Eventually.Until($"it has {files}", () => Directory.EnumerateFiles(full.DataDirectory, files, SearchOption.AllDirectories).Any());
+
+        Fill(full);
+
+        await Eventually.Until("it serves", () => Serves(full), Patience, () => Cluster.Output);
+        await full.Restart();
+        await Cluster.WaitForEqualDigests();
+    }
+
     private async Task OthersAcknowledge(NodeProcess full, string value)
     {
         foreach (var node in Cluster.Nodes.Where(node => node != full))
@@ -105,7 +129,8 @@ public sealed class FullVolumeTests(ITestOutputHelper output) : IAsyncLifetime
         var filler = Path.Combine(node.DataDirectory, "filler");
         using var file = File.Create(filler);
         var megabyte = new byte[1 << 20];
-        while (new DriveInfo(node.DataDirectory).AvailableFreeSpace > LeftFreeBytes + megabyte.Length)
+        // What the node frees meanwhile is left to it.
+        for (var free = new DriveInfo(node.DataDirectory).AvailableFreeSpace; free > LeftFreeBytes + megabyte.Length; free -= megabyte.Length)
         {
             file.Write(megabyte);
             file.Flush();

@@ -200,6 +200,8 @@ internal sealed class ReplicatedStore : IEntryApplier, ICommandObserver
         }
     }
 
+    public void ShowNewestSnapshot() => _snapshots.ShowNewest();
+
     public void DeleteSnapshotsBefore(long index) => _snapshots.DeleteOlderThan(index);
 
     void ICommandObserver.Advanced() => Tell(answered: false);

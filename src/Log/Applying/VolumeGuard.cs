@@ -20,7 +20,7 @@ internal sealed class VolumeGuard(Func<long> freeBytes, Func<bool> canWrite, Tim
     private long _checkedAt = long.MinValue;
     private long _roomLeft;
     private long _refusedBytes;
-    private bool _refuses;
+    private volatile bool _refuses;
     private volatile bool _full;
 
     internal VolumeGuard(string directory, TimeProvider time, ILogger logger)
@@ -30,6 +30,9 @@ internal sealed class VolumeGuard(Func<long> freeBytes, Func<bool> canWrite, Tim
 
     /// <summary>Whether the volume was found too full to write to, or refuses what is written.</summary>
     internal bool IsFull => _full;
+
+    /// <summary>Whether it is too full, and has no other fault: deleting files would help.</summary>
+    internal bool LacksRoom => _full && !_refuses;
 
     /// <summary>
     /// The system refused a file or what belongs into it, though there seemed to be room: there are no inodes, a quota is used up, the file system has become read-only. Until a file can be
@@ -41,7 +44,7 @@ internal sealed class VolumeGuard(Func<long> freeBytes, Func<bool> canWrite, Tim
         {
             if (_refuses)
                 return;
-            _refuses = _full = true;
+            _full = _refuses = true;
         }
         logger.VolumeRefuses(why.Message);
     }

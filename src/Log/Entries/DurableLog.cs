@@ -295,7 +295,15 @@ internal sealed class DurableLog : IAsyncDisposable
     {
         _apply.Go();
         if (_applier.Snapshot is { } snapshot && snapshot.Index > Volatile.Read(ref _startsAt) && Interlocked.Exchange(ref _isTidying, 1) == 0)
-            ThreadPool.UnsafeQueueUserWorkItem(static log => log.Tidy(), this, preferLocal: false);
+            ThreadPool.UnsafeQueueUserWorkItem(static log => log.Tidy(keepsSpares: true), this, preferLocal: false);
+    }
+
+    /// <summary>Begins to delete the files that only save time: spare ones, and those that the newest snapshot stands for. Otherwise only more entries would free them, and those need room.</summary>
+    internal void MakeRoom()
+    {
+        _applier.ShowNewestSnapshot();
+        if (Interlocked.Exchange(ref _isTidying, 1) == 0)
+            ThreadPool.UnsafeQueueUserWorkItem(static log => log.Tidy(keepsSpares: false), this, preferLocal: false);
     }
 
     /// <summary>Begins anew behind the leader's snapshot.</summary>
@@ -509,7 +517,7 @@ internal sealed class DurableLog : IAsyncDisposable
     }
 
     /// <summary>Lets go of what the snapshot stands for.</summary>
-    private void Tidy()
+    private void Tidy(bool keepsSpares)
     {
         try
         {
@@ -522,6 +530,8 @@ internal sealed class DurableLog : IAsyncDisposable
                 _startsAt = snapshot.Index;
             }
             _entries.Spares.Replace(covered);
+            if (!keepsSpares)
+                _entries.Spares.Replace([]);
             _applier.DeleteSnapshotsBefore(snapshot.Index);
         }
         catch (Exception failed)
@@ -543,6 +553,7 @@ internal sealed class DurableLog : IAsyncDisposable
     /// <summary>May be called under the gate.</summary>
     private void Fail(Exception failure)
     {
+        _sync?.TryFail(failure); // there is none yet while the files are opened
         if (Interlocked.CompareExchange(ref _failure, failure, null) is not null)
             return;
         ThreadPool.QueueUserWorkItem(

@@ -26,6 +26,9 @@ internal interface IEntryApplier
     /// <exception cref="InvalidDataException">It came damaged.</exception>
     ValueTask InstallAsync(long index, CancellationToken token);
 
+    /// <summary>Makes a snapshot that is held back for followers the <see cref="Snapshot"/>. May be called at any time.</summary>
+    void ShowNewestSnapshot();
+
     /// <summary>Deletes older snapshots than that of this index.</summary>
     void DeleteSnapshotsBefore(long index);
 }

@@ -98,6 +98,20 @@ internal sealed class MediumSync
         return _waiters.Add(index);
     }
 
+    /// <summary>Nothing more counts as synced, not even by a sync under way: the system tells only one caller of a lost write. False: it is closed. May be called under the gate.</summary>
+    internal bool TryFail(Exception failure)
+    {
+        lock (_gate)
+        {
+            if (_isClosed)
+                return false;
+            _failure = failure;
+            foreach (var waiter in _waiters.TakeBehind(long.MinValue))
+                waiter.SetException(failure);
+            return true;
+        }
+    }
+
     /// <summary>Lets the files be closed: what is not on the medium by now was not acknowledged either. Under the gate.</summary>
     internal void Close()
     {
@@ -141,12 +155,13 @@ internal sealed class MediumSync
             }
             catch (Exception failure)
             {
-                Fail(failure);
+                if (TryFail(failure))
+                    _failed(failure);
                 return;
             }
             lock (_gate)
             {
-                if (cuts == _cuts && !_isClosed)
+                if (cuts == _cuts && !_isClosed && _failure is null)
                     SyncedTo(written);
             }
         }
@@ -168,18 +183,5 @@ internal sealed class MediumSync
     {
         _synced = index;
         _waiters.Release(index);
-    }
-
-    private void Fail(Exception failure)
-    {
-        lock (_gate)
-        {
-            if (_isClosed)
-                return;
-            _failure = failure;
-            foreach (var waiter in _waiters.TakeBehind(long.MinValue))
-                waiter.SetException(failure);
-        }
-        _failed(failure);
     }
 }

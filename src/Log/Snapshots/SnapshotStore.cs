@@ -30,6 +30,9 @@ internal sealed class SnapshotStore
     private readonly string _directory;
     private readonly long _logBytesBetween;
     private readonly ILogger _logger;
+
+    /// <summary>Held to change which snapshot is shown or held back: an older one must not take a newer one's place.</summary>
+    private readonly Lock _showing = new();
     private volatile SnapshotFile? _latest;
     /// <summary>On the medium, and not shown to the log yet.</summary>
     private volatile SnapshotFile? _heldBack;
@@ -89,15 +92,19 @@ internal sealed class SnapshotStore
             _receiving = null;
         _bytesSince += bytes;
         _entriesSince++;
-        if (_heldBack is { } heldBack && (_entriesSince >= MaxEntriesBehind || _bytesSince >= _logBytesBetween / BehindPart))
-        {
-            _latest = heldBack;
-            _heldBack = null;
-        }
+        if (_heldBack is not null && (_entriesSince >= MaxEntriesBehind || _bytesSince >= _logBytesBetween / BehindPart))
+            ShowNewest();
         if (!_writing.IsCompleted)
             return;
         if (IsLong(_bytesSince, _entriesSince))
             Take(store, entry, term);
+    }
+
+    /// <summary>Makes the one that is held back the <see cref="Latest"/>, if there is one. For any thread.</summary>
+    internal void ShowNewest()
+    {
+        lock (_showing)
+            (_latest, _heldBack) = (_heldBack ?? _latest, null);
     }
 
     /// <summary>Whether the next entry, with so many bytes, may be the one behind which a snapshot is taken; that takes long.</summary>
@@ -121,22 +128,7 @@ internal sealed class SnapshotStore
     /// </summary>
     /// <exception cref="InvalidDataException">What came is no intact snapshot.</exception>
     internal Task<LoadedSnapshot> ReceiveAsync(Func<Stream, CancellationToken, Task> receive, CancellationToken token)
-        => _receiving = Task.Run(
-            async () =>
-            {
-                var file = new FileStream(ReceivedPath, FileMode.Create, FileAccess.ReadWrite, FileShare.None, 256 * 1024);
-                await using (file)
-                {
-                    await receive(file, token);
-                    await Task.Yield(); // off the socket's thread, on which Raft may wait
-                    await file.FlushAsync(token);
-                    file.Position = 0;
-                    var loaded = SnapshotFormat.Read(file) ?? throw new InvalidDataException("The snapshot that the leader sent is damaged.");
-                    Medium.Sync(file.SafeFileHandle);
-                    return loaded;
-                }
-            },
-            token);
+        => _receiving = Task.Run(() => FetchAsync(receive, token), token);
 
     /// <summary>
     /// Makes the received snapshot of this entry this node's own. As long as it has not been received, waits a moment and fails: the leader
@@ -165,8 +157,9 @@ internal sealed class SnapshotStore
         _receiving = null;
         if (loaded.Entry != entry)
             throw new SnapshotAwaitedException();
-        _latest = Keep(ReceivedPath, loaded.Entry, loaded.Term, new FileInfo(ReceivedPath).Length);
-        _heldBack = null;
+        var installed = Keep(ReceivedPath, loaded.Entry, loaded.Term, new FileInfo(ReceivedPath).Length);
+        lock (_showing)
+            (_latest, _heldBack) = (installed, null);
         return loaded;
     }
 
@@ -175,6 +168,27 @@ internal sealed class SnapshotStore
         var oldest = PathOf(entry);
         foreach (var path in Files().Where(path => string.CompareOrdinal(path, oldest) < 0))
             File.Delete(path);
+    }
+
+    private async Task<LoadedSnapshot> FetchAsync(Func<Stream, CancellationToken, Task> receive, CancellationToken token)
+    {
+        try
+        {
+            await using var file = new FileStream(ReceivedPath, FileMode.Create, FileAccess.ReadWrite, FileShare.None, 256 * 1024);
+            await receive(file, token);
+            await Task.Yield(); // off the socket's thread, on which Raft may wait
+            await file.FlushAsync(token);
+            file.Position = 0;
+            var loaded = SnapshotFormat.Read(file) ?? throw new InvalidDataException("The snapshot that the leader sent is damaged.");
+            Medium.Sync(file.SafeFileHandle);
+            return loaded;
+        }
+        catch
+        {
+            await Task.Yield(); // as above
+            Discard(ReceivedPath);
+            throw;
+        }
     }
 
     private void Write(StateCopy state, long entry, long term)
@@ -199,18 +213,34 @@ internal sealed class SnapshotStore
                 Medium.Sync(output.SafeFileHandle);
                 length = output.Length;
             }
-            _heldBack = Keep(part, entry, term, length);
+            var taken = Keep(part, entry, term, length);
+            lock (_showing)
+                _heldBack = taken;
             LogMeter.Snapshots.Took(began);
             _logger.SnapshotTaken(entry, length);
         }
         catch (Exception failed)
         {
-            // The log stays as it is and the next attempt comes with the next threshold; the rest of the file goes at the next start.
+            // The log stays as it is and the next attempt comes with the next threshold.
+            Discard(part);
             _logger.SnapshotFailed(failed.Message);
         }
         finally
         {
             state.Dispose();
+        }
+    }
+
+    /// <summary>If it failed for want of room, it has all that there was.</summary>
+    private static void Discard(string part)
+    {
+        try
+        {
+            File.Delete(part);
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        {
+            // It goes at the next start.
         }
     }
 

@@ -199,6 +199,8 @@ public sealed class ApplyLoopTests
 
         public ValueTask InstallAsync(long index, CancellationToken token) => throw new NotSupportedException();
 
+        public void ShowNewestSnapshot() => throw new NotSupportedException();
+
         public void DeleteSnapshotsBefore(long index) => throw new NotSupportedException();
     }
 }

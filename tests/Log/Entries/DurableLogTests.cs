@@ -7,6 +7,7 @@ using DotNext.IO.Log;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 using Microsoft.Extensions.Time.Testing;
+using Microsoft.Win32.SafeHandles;
 
 namespace AdvoCache.Tests.Log.Entries;
 
@@ -283,6 +284,24 @@ public sealed class DurableLogTests : IDisposable
         Assert.Equal(3, log.LastEntryIndex);
     }
 
+    /// <summary>The system tells of a lost write once, so a sync that succeeds beside a failure proves nothing.</summary>
+    [Fact]
+    public async Task A_sync_under_way_does_not_count_once_the_files_have_failed()
+    {
+        var mayEnd = new TaskCompletionSource();
+        await using var log = await Open("node", static _ => { }, _ => mayEnd.Task.Wait());
+        await log.Promises.UpdateTermAsync(1, resetLastVote: true);
+        var (message, entries) = Message(after: 0, afterTerm: 0, count: 1, term: 1);
+        Assert.True(log.TryFollow(message, entries, out _, out var synced));
+        var files = Path.Combine(_folder.Child("node"), "entries");
+        Directory.Move(files, files + " elsewhere");
+        await Assert.ThrowsAnyAsync<IOException>(() => Append(log, first: 1, count: 1, term: 2));
+
+        mayEnd.SetResult();
+
+        await Assert.ThrowsAnyAsync<IOException>(() => synced);
+    }
+
     /// <summary>As the leader of that term, which has the same entries before.</summary>
     private static async Task Append(DurableLog log, long first, int count, long term = 1)
     {
@@ -314,12 +333,12 @@ public sealed class DurableLogTests : IDisposable
             => new([.. entries.Select(static entry => entry.Term)]);
     }
 
-    private async Task<DurableLog> Open(string name, Action<Exception>? failed = null)
+    private async Task<DurableLog> Open(string name, Action<Exception>? failed = null, Action<SafeFileHandle>? sync = null)
     {
         var snapshots = new SnapshotStore(_folder.Child($"{name} snapshots"), long.MaxValue, Quiet.Logger);
         var submissions = new SubmissionQueue(TimeProvider.System, TimeSpan.FromSeconds(5));
         var store = new ReplicatedStore(submissions, snapshots, new(TimeProvider.System), Quiet.Logger);
-        var log = new DurableLog(_folder.Child(name), store, new(() => _free, static () => true, _time, Quiet.Logger), failed ?? (static failure => Assert.Fail(failure.Message)));
+        var log = new DurableLog(_folder.Child(name), store, new(() => _free, static () => true, _time, Quiet.Logger), failed ?? (static failure => Assert.Fail(failure.Message)), sync);
         await log.InitializeAsync(CancellationToken.None);
         return log;
     }

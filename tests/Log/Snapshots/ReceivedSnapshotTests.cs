@@ -74,6 +74,7 @@ public sealed class ReceivedSnapshotTests : IDisposable
         damaged[^1] ^= 1;
         var snapshots = Open();
         await Assert.ThrowsAsync<InvalidDataException>(() => Install(snapshots, 10, damaged));
+        Assert.Empty(Directory.GetFiles(_own.Path));
         Assert.Null(snapshots.Latest);
         Assert.Equal(10, (await Install(snapshots, 10, bytes)).Entry);
     }

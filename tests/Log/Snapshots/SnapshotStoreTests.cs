@@ -76,6 +76,15 @@ public sealed class SnapshotStoreTests : IDisposable
         Assert.Equal([PathOf(10)], Directory.GetFiles(_folder.Path));
     }
 
+    /// <summary>If it failed for want of room, it has all that there was.</summary>
+    [Fact]
+    public async Task A_snapshot_that_fails_leaves_no_file()
+    {
+        Directory.CreateDirectory(PathOf(10));
+        await Taken((10, State(1)));
+        Assert.Empty(Directory.GetFiles(_folder.Path));
+    }
+
     [Fact]
     public async Task Older_snapshots_are_deleted_and_that_one_stays()
     {
