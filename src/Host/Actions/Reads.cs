@@ -137,8 +137,19 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
             return false;
         var found = isThere ? FoundValue.Of(entry, batch[read].WithTtl ? work.Now : null) : default;
         use.CountGet(found.IsMiss);
-        connection.Answer(found.ToReply(batch.Id(read), store.Index));
+        var reply = found.ToReply(batch.Id(read), store.Index);
+        if (reply.Value.Length > LongValue.SliceBytes)
+            AnswerInParts(connection, reply, new(found.Content, sheet.Entries.Lend(store.Index)));
+        else
+            connection.Answer(reply);
         return true;
+    }
+
+    private static void AnswerInParts(ClientConnection connection, scoped in ReplyFields reply, LongValue message)
+    {
+        Messages.WriteReply(message.Template, reply with { Value = LongValue.Placeholder });
+        connection.Outbox.Deferred(message, message.Template.WrittenCount + reply.Value.Length);
+        connection.Services.Broadcaster.ToldIndex(connection);
     }
 
     private void RefuseFrom(int next, ClientConnection connection, ReadBatch batch) => connection.RefuseReads(batch, next, Refusals.UnavailableText(node));

@@ -19,6 +19,9 @@ internal sealed class ClientConnection
     private const long MaxBytesInFlight = 4 * 1024 * 1024;
     private const int MaxSpareGets = 16;
 
+    /// <summary>What a delete by prefix or suffix counts for beside its length: it looks at all keys of its sheet, and all tenants wait meanwhile.</summary>
+    private const long ScanBytes = MaxBytesInFlight / 4;
+
     /// <summary>Messages that are taken one after the other before somebody else has a turn.</summary>
     private const int MaxMessagesAtOnce = 256;
 
@@ -337,7 +340,7 @@ internal sealed class ClientConnection
         _arrivalsAtLastWrite = _reader.Arrivals;
         _longestWrite = Math.Max(_writes.IsEmpty ? 0 : _longestWrite, _reader.Message.Length);
         _writes.Enter();
-        Interlocked.Add(ref _bytesInFlight, _reader.Message.Length);
+        Interlocked.Add(ref _bytesInFlight, _reader.Message.Length + (action is RequestAction.DeletePrefix or RequestAction.DeleteSuffix ? ScanBytes : 0));
         if (Node.TrySubmit(command, ProposedSession, reply))
             return true;
         Finished(reply);

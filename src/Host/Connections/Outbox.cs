@@ -52,8 +52,9 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
     /// <summary>Of messages that are encoded when their turn comes, among those. A client asked for them, so they are no sign that it does not read.</summary>
     private long _deferredBytes;
 
-    /// <summary>What the node's limits know of what was copied here.</summary>
-    private long _countedBytes;
+    /// <summary>What the node's limits know of the batch that fills and of the one being written; none for a little.</summary>
+    private OutboxLimits.Backlog? _fillingBacklog;
+    private OutboxLimits.Backlog? _leavingBacklog;
     private TaskCompletionSource? _roomWaiter;
     private long _pieces;
     private long _piecesBefore;
@@ -132,44 +133,55 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
     internal void Broadcast(ReadOnlySpan<byte> payload)
     {
         Feed?.GiveTo(this);
+        MakeRoom();
         lock (_gate)
         {
             if (!TryAccept(payload.Length))
                 return;
             WriteHeader(Opcode.Text, payload.Length);
             Filling.Small.Write(payload);
+            CountUnderLock();
         }
     }
 
     /// <summary>Queues frames out of the feed, copying them.</summary>
     internal void TakeFrames(ReadOnlySpan<byte> frames)
     {
+        MakeRoom();
         lock (_gate)
         {
-            if (TryAccept(frames.Length))
-                Filling.Small.Write(frames);
+            if (!TryAccept(frames.Length))
+                return;
+            Filling.Small.Write(frames);
+            CountUnderLock();
         }
     }
 
     /// <summary>Queues frames that others queue too, and that nobody writes to. They are copied only if something else leaves in the same write.</summary>
     internal void ShareFrames(ReadOnlyMemory<byte> frames)
     {
+        MakeRoom();
         lock (_gate)
         {
-            if (TryAccept(frames.Length))
-                Filling.Share(frames);
+            if (!TryAccept(frames.Length))
+                return;
+            Filling.Share(frames);
+            CountUnderLock();
         }
     }
 
     /// <summary>Queues a message out of the feed that others queue too, and that nobody writes to.</summary>
     internal void Share(byte[] payload)
     {
+        MakeRoom();
         lock (_gate)
         {
             if (!TryAccept(payload.Length))
                 return;
             WriteHeader(Opcode.Text, payload.Length);
             Filling.Large.Add((Filling.Small.WrittenCount, payload));
+            if (_waitingBytes - _deferredBytes >= OutboxLimits.StepBytes)
+                (_fillingBacklog ??= limits.Begin(this)).AddShared(payload);
         }
     }
 
@@ -222,6 +234,16 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
         }
     }
 
+    /// <summary>Cuts the connection off as too slow, unless that backlog has ended meanwhile.</summary>
+    internal void CutOffFor(OutboxLimits.Backlog backlog)
+    {
+        lock (_gate)
+        {
+            if (backlog == _fillingBacklog || backlog == _leavingBacklog)
+                CutOffUnderLock();
+        }
+    }
+
     /// <summary>Has sent what was queued, unless a write is under way, which will.</summary>
     internal void Flush()
     {
@@ -252,10 +274,10 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
         {
             if (_closing || _dead)
                 return;
-            CountUnderLock();
             _waitingBytes += payload.Length + MaxHeaderBytes;
             WriteHeader(opcode, payload.Length);
             Filling.Small.Write(payload);
+            CountUnderLock();
         }
     }
 
@@ -292,8 +314,9 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
         _dead = true;
         // Whoever has more for it finds room, and it goes nowhere.
         _waitingBytes = _deferredBytes = 0;
-        limits.Count(-_countedBytes);
-        _countedBytes = 0;
+        _fillingBacklog?.End();
+        _leavingBacklog?.End();
+        _fillingBacklog = _leavingBacklog = null;
         _roomWaiter?.TrySetResult();
         _roomWaiter = null;
     }
@@ -325,11 +348,8 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
     {
         _waitingBytes = Math.Max(0, _waitingBytes - batch.WaitingBytes);
         _deferredBytes = Math.Max(0, _deferredBytes - batch.DeferredBytes);
-        if (!_dead && batch.CountedBytes > 0)
-        {
-            limits.Count(-batch.CountedBytes);
-            _countedBytes -= batch.CountedBytes;
-        }
+        _leavingBacklog?.End();
+        _leavingBacklog = null;
         batch.Clear();
         if (_filling is null)
             _filling = batch;
@@ -361,6 +381,7 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
         if (_filling is not { IsEmpty: false } batch || _dead)
             return null;
         _filling = null;
+        (_leavingBacklog, _fillingBacklog) = (_fillingBacklog, null);
         // Only one batch is on its way at a time, so all that waits now is in it.
         (batch.WaitingBytes, batch.DeferredBytes) = (_waitingBytes, _deferredBytes);
         return batch;
@@ -442,33 +463,42 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
         await stream.WriteAsync(bytes);
     }
 
+    /// <summary>Before a broadcast joins a backlog. Outside of the gate, because other outboxes may have to go.</summary>
+    private void MakeRoom()
+    {
+        if (_fillingBacklog is not null || _leavingBacklog is not null)
+            limits.Enforce();
+    }
+
     private bool TryAccept(int bytes)
     {
         if (_closing || _dead)
             return false;
-        CountUnderLock();
         var piledUp = _waitingBytes - _deferredBytes;
-        if (piledUp == 0 || (piledUp + bytes <= limits.Bytes && (_countedBytes == 0 || !limits.AllExceeded)))
+        if (piledUp == 0 || piledUp + bytes <= limits.Bytes)
         {
             _waitingBytes += bytes + MaxHeaderBytes;
             return true;
         }
+        CutOffUnderLock();
+        return false;
+    }
+
+    private void CutOffUnderLock()
+    {
         Overflowed = true;
         DieUnderLock();
         _filling = null;
         _ended.TrySetResult();
         ThreadPool.UnsafeQueueUserWorkItem(static cut => cut(), abort, preferLocal: false);
-        return false;
     }
 
+    /// <summary>Is to follow when bytes were copied.</summary>
     private void CountUnderLock()
     {
-        var grown = Filling.Small.WrittenCount - Filling.CountedBytes;
-        if (grown < OutboxLimits.StepBytes)
-            return;
-        Filling.CountedBytes += grown;
-        _countedBytes += grown;
-        limits.Count(grown);
+        var grown = (_filling?.Small.WrittenCount ?? 0) - (_fillingBacklog?.CopiedBytes ?? 0);
+        if (grown >= OutboxLimits.StepBytes)
+            (_fillingBacklog ??= limits.Begin(this)).AddCopied(grown);
     }
 
     private void WriteHeader(Opcode opcode, int length)
@@ -491,9 +521,6 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
         /// <summary>What it counts for among the waiting and the deferred bytes until it is written.</summary>
         internal long WaitingBytes { get; set; }
         internal long DeferredBytes { get; set; }
-
-        /// <summary>How many of the small bytes the node's limits know of.</summary>
-        internal long CountedBytes { get; set; }
 
         internal bool IsEmpty => _shared.IsEmpty && Small.WrittenCount == 0 && Large.Count == 0;
 
@@ -518,28 +545,11 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
         {
             _shared = default;
             Large.Clear();
-            WaitingBytes = DeferredBytes = CountedBytes = 0;
+            WaitingBytes = DeferredBytes = 0;
             if (Small.Capacity > KeptBufferBytes)
                 Small = new(4096);
             else
                 Small.ResetWrittenCount();
         }
     }
-}
-
-/// <summary>A message that is encoded when its turn to be sent comes, from data that does not change, part by part.</summary>
-internal interface IDeferredMessage
-{
-    /// <summary>A part that has so much is full.</summary>
-    const int PartBytes = 32 * 1024;
-
-    /// <summary>Writes the next part; answers whether another follows.</summary>
-    bool WritePart(ArrayBufferWriter<byte> output);
-}
-
-/// <summary>Several messages in a row that are encoded when their turn to be sent comes, from data that does not change.</summary>
-internal interface IDeferredMessages
-{
-    /// <summary>Writes the next message; false when there is none left.</summary>
-    bool TryWriteNext(IBufferWriter<byte> output);
 }

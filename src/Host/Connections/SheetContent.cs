@@ -12,6 +12,7 @@ internal sealed class SheetContent
 {
     private readonly LiveEntries _entries;
     private readonly Moment? _livesFrom;
+    private LongValue? _unfinished;
 
     /// <param name="sheet">Of the store.</param>
     /// <param name="store">As it is now.</param>
@@ -31,21 +32,39 @@ internal sealed class SheetContent
     /// <summary>Whether nothing was written yet.</summary>
     internal bool IsAtStart => _entries.Left == Count;
 
+    private bool HasMore => _entries.Left > 0 || _unfinished is not null;
+
     /// <summary>Writes the next members until a part is full; answers whether others are left. When none are, it cannot be used any more.</summary>
     internal bool WriteMembers(ArrayBufferWriter<byte> output)
     {
-        while (_entries.Left > 0)
+        while (HasMore)
         {
-            var isFirst = IsAtStart;
-            var (entry, end) = _entries.Read();
-            if (_livesFrom is { } now)
-                Messages.WriteMemberWithTtl(output, isFirst, entry.Key, entry.Value, end.Milliseconds - now.Milliseconds);
-            else
-                Messages.WriteMember(output, isFirst, entry.Key, entry.Value);
-            if (_entries.Left > 0 && output.WrittenCount >= IDeferredMessage.PartBytes)
+            if (_unfinished is null)
+                BeginMember(output);
+            else if (!_unfinished.WritePart(output))
+                _unfinished = null;
+            if (HasMore && output.WrittenCount >= IDeferredMessage.PartBytes)
                 return true;
         }
         _entries.Return();
         return false;
+    }
+
+    /// <summary>Writes the next one, unless its value is long.</summary>
+    private void BeginMember(ArrayBufferWriter<byte> output)
+    {
+        var isFirst = IsAtStart;
+        var (entry, end) = _entries.Read();
+        var value = entry.Value;
+        if (value.Length > LongValue.SliceBytes)
+        {
+            _unfinished = new(entry);
+            output = _unfinished.Template;
+            value = LongValue.Placeholder;
+        }
+        if (_livesFrom is { } now)
+            Messages.WriteMemberWithTtl(output, isFirst, entry.Key, value, end.Milliseconds - now.Milliseconds);
+        else
+            Messages.WriteMember(output, isFirst, entry.Key, value);
     }
 }

@@ -66,7 +66,7 @@ public sealed class SlowReaderTests(OneNode one)
             Assert.True((await client.Receive()).Json().Succeeded());
         }
 
-        client.ReadSlowly(TimeSpan.FromMilliseconds(50));
+        client.ReadSlowly(TimeSpan.FromMilliseconds(25)); // two frames for each entry
         await client.SendText("""{"action":"dump"}""");
         await client.Close(1000);
 

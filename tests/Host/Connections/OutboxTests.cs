@@ -88,7 +88,7 @@ public sealed class OutboxTests
         var stalled = Enumerable.Range(0, 3).Select(_ => new Outbox(Stream.Null, new OutboxWriters(), limits, static () => { })).ToArray();
         var reading = new Outbox(_stream, new OutboxWriters(), limits, static () => { });
 
-        // The last of them is cut off as soon as all have too much; that makes room again.
+        // One of them is cut off as soon as all have too much; that makes room again.
         for (var i = 0; i < 50 && !stalled.Any(static outbox => outbox.Overflowed); i++)
         {
             foreach (var outbox in stalled)
@@ -102,7 +102,7 @@ public sealed class OutboxTests
         Assert.False(reading.Overflowed);
         foreach (var outbox in stalled)
             outbox.Abandon();
-        limits.Count(10 * OutboxLimits.StepBytes);
+        limits.Begin(reading).AddCopied(10 * OutboxLimits.StepBytes);
         Assert.False(limits.AllExceeded);
     }
 

@@ -1,0 +1,81 @@
+using AdvoCache.Host.Connections;
+
+namespace AdvoCache.Tests.Host.Connections;
+
+/// <summary>The limit for all clients together, of ten steps. Nothing leaves an outbox until the test has it written.</summary>
+public sealed class OutboxLimitsTests
+{
+    private readonly OutboxLimits _limits = new(bytes: long.MaxValue, bytesOfAll: 10 * OutboxLimits.StepBytes);
+
+    [Fact]
+    public void Who_has_let_it_wait_longest_goes_and_not_who_hears_the_next_change()
+    {
+        var (subscriber, first, second) = (Client(), Client(), Client());
+        first.Text(Steps(3));
+        second.Text(Steps(3));
+
+        subscriber.TakeFrames(Steps(5));
+        subscriber.TakeFrames(Steps(1));
+
+        Assert.Equal((false, true, false), (subscriber.Overflowed, first.Overflowed, second.Overflowed));
+    }
+
+    [Fact]
+    public void Shared_messages_count()
+    {
+        var (first, second) = (Client(), Client());
+        for (var i = 0; i < 8 * OutboxLimits.StepBytes / Outbox.SharedFrom; i++)
+        {
+            first.Share(new byte[Outbox.SharedFrom]);
+            second.Share(new byte[Outbox.SharedFrom]);
+        }
+        Assert.Equal((true, false), (first.Overflowed, second.Overflowed));
+    }
+
+    [Fact]
+    public async Task A_shared_message_counts_once_until_the_last_has_it()
+    {
+        var (first, second, message) = (Client(), Client(), Steps(6));
+        first.Share(message);
+        second.Share(message);
+        Assert.False(_limits.AllExceeded);
+
+        Client().TakeFrames(Steps(10));
+        first.Abandon();
+        Assert.True(_limits.AllExceeded);
+
+        second.Finish();
+        await second.Ended;
+        Assert.False(_limits.AllExceeded);
+    }
+
+    [Fact]
+    public async Task What_is_being_written_counts_until_its_client_is_cut_off()
+    {
+        using var socket = new FullSocket();
+        var stalled = Client(socket);
+        stalled.Share(Steps(11));
+        stalled.Flush();
+        await socket.Waits.Task;
+
+        stalled.Broadcast("next"u8);
+
+        Assert.True(stalled.Overflowed);
+        Assert.False(_limits.AllExceeded);
+    }
+
+    private static byte[] Steps(int steps) => new byte[steps * OutboxLimits.StepBytes];
+
+    private Outbox Client(Stream? stream = null) => new(stream ?? Stream.Null, new OutboxWriters(), _limits, static () => { });
+
+    private sealed class FullSocket : MemoryStream
+    {
+        internal TaskCompletionSource Waits { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+        {
+            Waits.SetResult();
+            return new(Task.Delay(Timeout.Infinite, cancellationToken));
+        }
+    }
+}
