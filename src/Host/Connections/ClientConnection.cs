@@ -338,7 +338,9 @@ internal sealed class ClientConnection
         }
         reply.Prepare(action, key, _request.Id.Span);
         _arrivalsAtLastWrite = _reader.Arrivals;
-        _longestWrite = Math.Max(_writes.IsEmpty ? 0 : _longestWrite, _reader.Message.Length);
+        if (_writes.IsEmpty)
+            _bytesInFlight = _longestWrite = 0;
+        _longestWrite = Math.Max(_longestWrite, _reader.Message.Length);
         _writes.Enter();
         Interlocked.Add(ref _bytesInFlight, _reader.Message.Length + (action is RequestAction.DeletePrefix or RequestAction.DeleteSuffix ? ScanBytes : 0));
         if (Node.TrySubmit(command, ProposedSession, reply))

@@ -20,8 +20,9 @@ internal sealed class VolumeGuard(Func<long> freeBytes, Func<bool> canWrite, Tim
     private long _checkedAt = long.MinValue;
     private long _roomLeft;
     private long _refusedBytes;
-    private volatile bool _refuses;
+    private bool _refuses;
     private volatile bool _full;
+    private volatile bool _lacksRoom;
 
     internal VolumeGuard(string directory, TimeProvider time, ILogger logger)
         : this(FreeBytesOf(new(directory)), () => CanWriteTo(Path.Combine(directory, "log", "entries")), time, logger)
@@ -31,8 +32,8 @@ internal sealed class VolumeGuard(Func<long> freeBytes, Func<bool> canWrite, Tim
     /// <summary>Whether the volume was found too full to write to, or refuses what is written.</summary>
     internal bool IsFull => _full;
 
-    /// <summary>Whether it is too full, and has no other fault: deleting files would help.</summary>
-    internal bool LacksRoom => _full && !_refuses;
+    /// <summary>Whether it is known to have too few bytes free: deleting files would help.</summary>
+    internal bool LacksRoom => _lacksRoom;
 
     /// <summary>
     /// The system refused a file or what belongs into it, though there seemed to be room: there are no inodes, a quota is used up, the file system has become read-only. Until a file can be
@@ -44,7 +45,7 @@ internal sealed class VolumeGuard(Func<long> freeBytes, Func<bool> canWrite, Tim
         {
             if (_refuses)
                 return;
-            _full = _refuses = true;
+            _refuses = _full = true;
         }
         logger.VolumeRefuses(why.Message);
     }
@@ -82,7 +83,7 @@ internal sealed class VolumeGuard(Func<long> freeBytes, Func<bool> canWrite, Tim
         }
     }
 
-    private long FreeBytes()
+    private long? FreeBytes()
     {
         try
         {
@@ -93,7 +94,7 @@ internal sealed class VolumeGuard(Func<long> freeBytes, Func<bool> canWrite, Tim
             // What cannot be asked cannot be relied on either. Somebody removed the directory or took its volume away, and would look in vain for what fills it.
             if (!_full)
                 Refused(gone);
-            return 0;
+            return null;
         }
     }
 
@@ -106,9 +107,11 @@ internal sealed class VolumeGuard(Func<long> freeBytes, Func<bool> canWrite, Tim
             if (!_refuses && _roomLeft > AmpleBytes && _checkedAt != long.MinValue && time.GetElapsedTime(_checkedAt, now) < CheckEvery)
                 return true;
             _checkedAt = now;
-            _roomLeft = FreeBytes();
+            var free = FreeBytes();
+            _roomLeft = free ?? 0;
+            _lacksRoom = free < ReserveBytes + (2 * entryBytes);
             _refuses = _refuses && !canWrite();
-            var full = _refuses || _roomLeft < ReserveBytes + (2 * entryBytes);
+            var full = _refuses || _lacksRoom || free is null;
             if (full)
                 _refusedBytes = entryBytes;
             if (full != _full)

@@ -529,9 +529,9 @@ internal sealed class DurableLog : IAsyncDisposable
                 covered = _entries.TakeBefore(Math.Min(snapshot.Index, _apply.Applied));
                 _startsAt = snapshot.Index;
             }
-            _entries.Spares.Replace(covered);
+            _entries.Spares.Replace(keepsSpares ? covered : []);
             if (!keepsSpares)
-                _entries.Spares.Replace([]);
+                covered.ForEach(static segment => segment.DeleteUnread());
             _applier.DeleteSnapshotsBefore(snapshot.Index);
         }
         catch (Exception failed)

@@ -130,7 +130,7 @@ internal sealed class MediumSync
             int cuts;
             lock (_gate)
             {
-                if (_isClosed || IsAllSynced)
+                if (_isClosed || _failure is not null || IsAllSynced)
                 {
                     _isRunning = false;
                     return;

@@ -32,6 +32,17 @@ public sealed class VolumeGuardTests
         Assert.True(_guard.IsFull);
     }
 
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(JustEnough, false)]
+    public void A_volume_that_refuses_files_lacks_room_only_if_little_is_free(long free, bool lacksRoom)
+    {
+        (_free, _takesFiles) = (free, false);
+        _guard.Refused(new IOException());
+        _guard.LookAgain();
+        Assert.Equal((true, lacksRoom), (_guard.IsFull, _guard.LacksRoom));
+    }
+
     [Fact]
     public void A_large_entry_needs_more_room_than_the_reserve()
     {

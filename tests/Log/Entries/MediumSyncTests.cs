@@ -51,6 +51,25 @@ public sealed class MediumSyncTests : IDisposable
     }
 
     [Fact]
+    public async Task Its_thread_rests_after_a_failure_elsewhere()
+    {
+        var onDisk = new MediumSync(_gate, _log, _folder.Child("log"), static _ => { }, static _ => { });
+        lock (_gate)
+        {
+            _log.Append(term: 1, [1], committed: 0, unread: 0);
+            _log.WriteOut();
+            onDisk.Begin();
+            Assert.True(onDisk.TryFail(new IOException()));
+        }
+        await Eventually.Until("it rests", () => !onDisk.IsRunning);
+        lock (_gate)
+        {
+            Assert.Equal(0, onDisk.Synced);
+            onDisk.Close();
+        }
+    }
+
+    [Fact]
     public async Task Who_waits_at_the_end_is_let_go()
     {
         Task first;
