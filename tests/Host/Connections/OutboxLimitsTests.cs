@@ -1,4 +1,5 @@
 using AdvoCache.Host.Connections;
+using AdvoCache.Tests.Host.Fanout;
 
 namespace AdvoCache.Tests.Host.Connections;
 
@@ -52,11 +53,11 @@ public sealed class OutboxLimitsTests
     [Fact]
     public async Task What_is_being_written_counts_until_its_client_is_cut_off()
     {
-        using var socket = new FullSocket();
+        using var socket = new SlowStream();
         var stalled = Client(socket);
         stalled.Share(Steps(11));
         stalled.Flush();
-        await socket.Waits.Task;
+        await socket.TakeAsync();
 
         stalled.Broadcast("next"u8);
 
@@ -67,15 +68,4 @@ public sealed class OutboxLimitsTests
     private static byte[] Steps(int steps) => new byte[steps * OutboxLimits.StepBytes];
 
     private Outbox Client(Stream? stream = null) => new(stream ?? Stream.Null, new OutboxWriters(), _limits, static () => { });
-
-    private sealed class FullSocket : MemoryStream
-    {
-        internal TaskCompletionSource Waits { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
-        {
-            Waits.SetResult();
-            return new(Task.Delay(Timeout.Infinite, cancellationToken));
-        }
-    }
 }
