@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace AdvoCache.Core;
 
 /// <summary>
@@ -14,11 +16,14 @@ public sealed class Utf8Comparer : IEqualityComparer<byte[]>, IAlternateEquality
 
     public bool Equals(ReadOnlySpan<byte> alternate, byte[] other) => alternate.SequenceEqual(other);
 
+    /// <summary>
+    /// The runtime's keyed hash for texts, Marvin, which takes bytes in pairs. Clients choose these bytes, and for <see cref="HashCode.AddBytes"/> they could choose
+    /// ones that collide whatever its seed (docs/adr/0080).
+    /// </summary>
     public int GetHashCode(ReadOnlySpan<byte> alternate)
     {
-        var hash = default(HashCode);
-        hash.AddBytes(alternate);
-        return hash.ToHashCode();
+        var ofPairs = string.GetHashCode(MemoryMarshal.Cast<byte, char>(alternate), StringComparison.Ordinal);
+        return alternate.Length % 2 == 0 ? ofPairs : HashCode.Combine(ofPairs, alternate[^1]);
     }
 
     public byte[] Create(ReadOnlySpan<byte> alternate) => alternate.ToArray();
