@@ -15,8 +15,9 @@ internal sealed class ContentPages
     /// <summary>A longer record has a page of its own.</summary>
     private const int MaxSharedBytes = PageBytes / 8;
 
-    /// <summary>What a record may have beyond twice its content before a shorter value gets another one.</summary>
-    private const int SpareBytes = 64;
+    /// <summary>A record may have this part of its content to spare, and so many bytes, before a shorter value gets another one. No limit counts them, and pages may double them.</summary>
+    private const int SparePart = 8;
+    private const int SpareBytes = 16;
 
     private readonly SlotBlocks<Page> _pages = new();
 
@@ -75,7 +76,7 @@ internal sealed class ContentPages
         var bytes = _pages[place.Page].Bytes;
         ref var header = ref HeaderAt(bytes, place.Offset);
         var length = header.KeyLength + value.Length;
-        if (length > header.Room || header.Room > (2 * length) + SpareBytes)
+        if (length > header.Room || header.Room - length > (length / SparePart) + SpareBytes)
             return false;
         header.ValueLength = value.Length;
         value.CopyTo(bytes.AsSpan(place.Offset + Header.Bytes + header.KeyLength));

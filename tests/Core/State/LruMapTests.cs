@@ -66,6 +66,21 @@ public sealed class LruMapTests
     }
 
     [Theory]
+    [InlineData(3_640)]
+    [InlineData(5_000)]
+    [InlineData(6_500)]
+    public void Shortened_values_in_thinned_pages_take_little_more_than_twice_what_they_count_for(int length)
+    {
+        const int Keys = 1_000;
+        var map = NewMap();
+        for (var number = 0; number < 2 * Keys; number++)
+            map.Put($"k{number % Keys}".Utf8(), new byte[number < Keys ? 7_270 : length], new(number + 1));
+        foreach (var number in Enumerable.Range(0, Keys).Where(static number => number % 8 < 3))
+            map.Remove(Found(map, $"k{number}"));
+        Assert.InRange(map.PageBytes, 0, map.SizeBytes * 9 / 4);
+    }
+
+    [Theory]
     [InlineData(1, 40)]
     [InlineData(1_000, 500)]
     [InlineData(100, 30_000)]
