@@ -21,7 +21,7 @@ internal sealed class ReadBatch
 
     internal bool IsEmpty => _items.Count == 0;
 
-    internal bool IsFull => _items.Count >= MaxReads;
+    internal bool IsFull => _items.Count >= MaxReads || Bytes >= KeptBytes;
 
     /// <summary>A few gets, and no dump.</summary>
     internal bool IsShort => _items.Count <= FewReads && !_hasDump;
