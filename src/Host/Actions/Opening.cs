@@ -168,8 +168,7 @@ internal static class Opening
             var missed = _from?.Missed(sheet, store, services.Node.History, epoch, services.Settings.OutboxLimitBytes / 2);
             if (_from is not null && missed is not null)
             {
-                var messages = new ResumeMessages(_from, missed);
-                connection.Outbox.Deferred(messages, messages.Bytes);
+                connection.Outbox.Deferred(new ResumeMessages(_from, missed), missed.Bytes);
             }
             else
             {

@@ -12,7 +12,7 @@ internal sealed record ResumePoint(LogIndex Since, byte[] Epoch)
     /// The changes that it missed; null when they cannot be told exactly, or take so much of the outbox that the changes that follow
     /// could cut the client off before it has caught up.
     /// </summary>
-    internal Change[]? Missed(Sheet sheet, SheetStore store, ChangeHistory history, ReadOnlySpan<byte> epoch, long maxBytes)
+    internal MissedChanges? Missed(Sheet sheet, SheetStore store, ChangeHistory history, ReadOnlySpan<byte> epoch, long maxBytes)
     {
         if (epoch.IsEmpty || !epoch.SequenceEqual(Epoch) || Since < LogIndex.None || Since > store.Index)
             return null;

@@ -28,6 +28,7 @@ public sealed class ChangeHistory
     private readonly Queue<int> _droppedTrails = new();
     private readonly SlotPool _slots = new();
     private readonly ByteBlocks _blocks = new();
+    private readonly RunCopies _copies;
     private readonly int _maxChangesPerSheet;
     private readonly long _maxBytes;
     private int _oldest = SlotPool.None;
@@ -38,6 +39,7 @@ public sealed class ChangeHistory
     {
         _maxChangesPerSheet = maxChangesPerSheet;
         _maxBytes = maxBytes;
+        _copies = new(_slots, _blocks);
     }
 
     /// <summary>What the changes count for now.</summary>
@@ -55,34 +57,19 @@ public sealed class ChangeHistory
     /// The changes of the sheet after an index, in the order of the log; false when some of them may be forgotten. The index is the client's
     /// word: one that is negative, or ahead of what this node has applied, must have been refused before. Also false when they are more than so many bytes.
     /// </summary>
-    public bool TryCollect(Sheet sheet, LogIndex since, [NotNullWhen(true)] out Change[]? missed, long maxBytes = long.MaxValue)
+    public bool TryCollect(Sheet sheet, LogIndex since, [NotNullWhen(true)] out MissedChanges? missed, long maxBytes = long.MaxValue)
     {
         missed = null;
         if (since >= sheet.LastChange)
         {
             // Nothing was missed, whatever is forgotten.
-            missed = [];
+            missed = MissedChanges.None;
             return true;
         }
         if (!_bySheet.TryGetValue(sheet.Number, out var number) || _trails[number] is not { } trail || since < trail.CompleteAfter)
             return false;
-
-        // Backwards from the newest: who was away for a moment costs a moment.
-        var count = 0;
-        var first = SlotPool.None;
-        var bytes = 0L;
-        for (var at = trail.Newest; at != SlotPool.None && _slots[at].Index > since; at = _slots[at].OlderOfSheet)
-        {
-            first = at;
-            count++;
-            bytes += Change.BytesOf(_slots[at].KeyLength + Math.Max(0, _slots[at].ValueLength));
-            if (bytes > maxBytes)
-                return false;
-        }
-        missed = new Change[count];
-        for (var (at, next) = (first, 0); next < count; at = _slots[at].NewerOfSheet)
-            missed[next++] = ChangeIn(_slots[at]);
-        return true;
+        missed = _copies.Collect(trail, since, maxBytes);
+        return missed is not null;
     }
 
     /// <summary>Takes note of what happened.</summary>
@@ -103,6 +90,7 @@ public sealed class ChangeHistory
         _droppedTrails.Clear();
         _slots.Clear();
         _blocks.Clear();
+        _copies.Clear();
         _oldest = _newest = SlotPool.None;
         Bytes = Count = 0;
         if (!IsOn)
@@ -174,6 +162,12 @@ public sealed class ChangeHistory
         trail.Count++;
         Count++;
         Bytes += Cost(_slots[at]);
+        trail.OpenRun = new(at, trail.OpenRun.Bytes + _slots[at].MessageBytes);
+        if (!trail.OpenRun.IsFull)
+            return;
+        _slots[at].EndsRun = true;
+        trail.Runs.Enqueue(trail.OpenRun);
+        trail.OpenRun = default;
     }
 
     /// <summary>Forgets a change that is the oldest of its sheet, as the oldest of all always is.</summary>
@@ -183,9 +177,11 @@ public sealed class ChangeHistory
         var trail = _trails[slot.Trail]!; // every slot in use has one
         trail.CompleteAfter = slot.Index;
         trail.Count--;
+        if (slot.EndsRun)
+            _copies.Forget(trail.Runs.Dequeue());
         trail.Oldest = slot.NewerOfSheet;
         if (trail.Oldest == SlotPool.None)
-            trail.Newest = SlotPool.None;
+            (trail.Newest, trail.OpenRun) = (SlotPool.None, default);
         else
             _slots[trail.Oldest].OlderOfSheet = SlotPool.None;
         Release(at);
@@ -226,14 +222,6 @@ public sealed class ChangeHistory
         Bytes -= Cost(slot);
         _blocks.Remove(slot.Block);
         _slots.Return(at);
-    }
-
-    private Change ChangeIn(in Slot slot)
-    {
-        var key = _blocks.Read(slot.Block, slot.Offset, slot.KeyLength);
-        return new(slot.Kind, slot.Index, slot.ValueLength < 0
-            ? KeyAndValue.Of(key.ToArray())
-            : KeyAndValue.Of(key, _blocks.Read(slot.Block, slot.Offset + slot.KeyLength, slot.ValueLength)));
     }
 
     private static long Cost(in Slot slot) => OverheadBytes + slot.KeyLength + Math.Max(0, slot.ValueLength);

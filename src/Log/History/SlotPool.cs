@@ -43,6 +43,9 @@ internal struct Slot
 {
     internal LogIndex Index;
     internal EventKind Kind;
+
+    /// <summary>It is the newest of a full <see cref="ChangeRun"/>.</summary>
+    internal bool EndsRun;
     internal int Trail;
     internal int Block;
     internal int Offset;
@@ -54,6 +57,8 @@ internal struct Slot
     internal int Newer;
     internal int OlderOfSheet;
     internal int NewerOfSheet;
+
+    internal readonly int MessageBytes => Change.BytesOf(KeyLength + Math.Max(0, ValueLength));
 }
 
 /// <summary>The remembered changes of one sheet.</summary>
@@ -64,6 +69,12 @@ internal sealed class Trail
     internal int Newest { get; set; } = SlotPool.None;
 
     internal int Count { get; set; }
+
+    /// <summary>Those that are full, the oldest first.</summary>
+    internal Queue<ChangeRun> Runs { get; } = new();
+
+    /// <summary>The changes behind them; the default if there are none.</summary>
+    internal ChangeRun OpenRun { get; set; }
 
     /// <summary>Every change of the sheet after this index is there; all of them of a sheet that was made before this node's eyes.</summary>
     internal LogIndex CompleteAfter { get; set; }

@@ -27,7 +27,7 @@ internal sealed class SheetCopy
             foreach (var change in missed)
                 Hear(change);
             Since = store.Index;
-            return missed.Length;
+            return missed.Count();
         }
         _content.Clear();
         foreach (var entry in sheet.Entries.HottestFirst)
