@@ -359,8 +359,8 @@ internal sealed class DurableLog : IAsyncDisposable
     internal ValueTask<TResult> ReadAsync<TResult>(ILogEntryConsumer<IRaftLogEntry, TResult> reader, long from, long to, CancellationToken token)
     {
         if (from > to)
-            return reader.ReadAsync<StoredEntry, StoredEntry[]>([], null, token);
-        StoredEntry[] found;
+            return reader.ReadAsync<StoredEntry, IReadOnlyList<StoredEntry>>([], null, token);
+        IReadOnlyList<StoredEntry> found;
         long? snapshotIndex = null;
         lock (_gate)
         {
@@ -375,13 +375,18 @@ internal sealed class DurableLog : IAsyncDisposable
             }
             else
             {
-                found = new StoredEntry[to - from + 1];
-                for (var i = 0; i < found.Length; i++)
-                    found[i] = _entries.Get(from + i);
+                // Of a single one it wants the term, and the log may have dropped it a moment later.
+                found = from == to ? [_entries.Get(from)] : new EntryRange(from, (int)(to - from + 1), LookUp);
             }
         }
         // Without the gate: the reader sends what it sees, and asks this log for that.
-        return reader.ReadAsync<StoredEntry, StoredEntry[]>(found, snapshotIndex, token);
+        return reader.ReadAsync<StoredEntry, IReadOnlyList<StoredEntry>>(found, snapshotIndex, token);
+
+        StoredEntry LookUp(long index)
+        {
+            lock (_gate)
+                return _entries.Get(index);
+        }
     }
 
     public async ValueTask DisposeAsync()

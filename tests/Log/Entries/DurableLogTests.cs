@@ -37,6 +37,20 @@ public sealed class DurableLogTests : IDisposable
         Assert.Equal(4, again.LastEntryIndex);
     }
 
+    /// <summary>With each heartbeat the library asks for all that a dead member lacks.</summary>
+    [Fact]
+    public async Task Entries_that_the_library_only_counts_are_not_looked_up()
+    {
+        const int Entries = 5_000;
+        await using var log = await Open("node");
+        await Append(log, first: 1, Entries);
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        var counting = log.ForRaft.ReadAsync(new Counter(), 1, Entries, CancellationToken.None);
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, Entries);
+        Assert.Equal(Entries, await counting);
+    }
+
     /// <summary>It would vote a second time in a term in which it has voted.</summary>
     [Theory]
     [InlineData(false)]
@@ -324,6 +338,14 @@ public sealed class DurableLogTests : IDisposable
 
     private static async Task<string> TermsOf(DurableLog log, long from, long to)
         => string.Join(", ", await log.ForRaft.ReadAsync(new Terms(), from, to, CancellationToken.None));
+
+    private sealed class Counter : ILogEntryConsumer<IRaftLogEntry, int>
+    {
+        public ValueTask<int> ReadAsync<TEntry, TList>(TList entries, long? snapshotIndex, CancellationToken token)
+            where TEntry : IRaftLogEntry
+            where TList : IReadOnlyList<TEntry>
+            => new(entries.Count);
+    }
 
     private sealed class Terms : ILogEntryConsumer<IRaftLogEntry, long[]>
     {
