@@ -114,7 +114,7 @@ internal sealed class MemberDirectory
                     [
                         .. members.Select(member => string.Equals(member.Name, Name, StringComparison.Ordinal)
                             ? member with { Incarnation = newIncarnation, IsVoter = true }
-                            : member with { Incarnation = ulong.MaxValue, IsVoter = false }),
+                            : member with { Incarnation = ClusterMember.NoIncarnation, IsVoter = false }),
                     ],
                 },
             });

@@ -31,7 +31,7 @@ internal sealed class MembershipChanges(
         },
         table => table.With(table.Find(member.Name) is { } known
             ? member with { Incarnation = known.Incarnation, IsVoter = known.IsVoter }
-            : member with { Incarnation = 0, IsVoter = false }),
+            : member with { Incarnation = ClusterMember.NoIncarnation, IsVoter = false }),
         token));
 
     /// <summary>Takes a member out. Answers what is wrong, or null.</summary>
@@ -101,7 +101,7 @@ internal sealed class MembershipChanges(
         _ => "the members changed meanwhile, try again",
     };
 
-    /// <summary>Waits until every voter but the one concerned has the present table.</summary>
+    /// <summary>Waits until every voter but the one concerned is up and has the present table.</summary>
     private async Task<string?> ConfirmAsync(string concerned, CancellationToken token)
     {
         var table = members.Table;
@@ -110,7 +110,7 @@ internal sealed class MembershipChanges(
         {
             if (leading() is not { } term)
                 return NotTheLeader;
-            if (others.FirstOrDefault(name => term.MembersSeen(name) < table.Version) is not { } missing)
+            if (others.FirstOrDefault(name => !term.IsLinked(name) || term.MembersSeen(name) < table.Version) is not { } missing)
                 return null;
             if (time.GetElapsedTime(began) > patience)
                 return $"{missing} does not confirm that it knows the present members; all members but the one concerned must be up";

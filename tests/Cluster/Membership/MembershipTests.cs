@@ -128,6 +128,35 @@ public sealed class MembershipTests(ITestOutputHelper output) : IAsyncLifetime
         await AssertStops(removed, "was removed from the cluster");
     }
 
+    [Fact]
+    public async Task A_founder_that_was_removed_does_not_pass_for_a_new_member_of_its_name()
+    {
+        var (n1, n2, n3) = (Plan("n1"), Plan("n2"), Plan("n3"));
+        var nodes = await StartThree(n1, n2, n3);
+        await Write(nodes[2]);
+        await nodes[2].Stop();
+        await Change(HttpMethod.Delete, "n3");
+        await Change(HttpMethod.Post, n3.Text);
+
+        nodes[2].Start();
+
+        await AssertStops(nodes[2], "was replaced by another node of that name");
+    }
+
+    /// <summary>The leader would be left with a dead one as its majority.</summary>
+    [Fact]
+    public async Task A_living_follower_is_not_removed_while_the_other_is_dead()
+    {
+        var nodes = await StartThree(Plan("n1"), Plan("n2"), Plan("n3"));
+        var followers = nodes.Except([await Leader()]).ToList();
+        await Write(followers[0]);
+        followers[0].Kill();
+        await Write(followers[1]);
+
+        Assert.Equal(HttpStatusCode.Conflict, (await Ask(HttpMethod.Delete, followers[1].Name)).Status);
+        await Write(followers[1]);
+    }
+
     /// <summary>It would be one of two then, and the first could do nothing without it.</summary>
     [Fact]
     public async Task A_member_whose_Raft_port_the_leader_does_not_reach_does_not_count()
