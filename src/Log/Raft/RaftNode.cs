@@ -167,7 +167,8 @@ internal sealed class RaftNode : RaftCluster<RaftMember>
         switch (message.Kind)
         {
             case RaftRequest.PreVote:
-                var would = await PreVoteAsync(sender, message.Term + 1, message.Index, message.IndexTerm, stateVersion: 0, CancellationToken.None);
+                // An old term is no reason to refuse: the library learns of a later one only by standing, and the sender may be the only node whose log can win.
+                var would = await PreVoteAsync(sender, Math.Max(message.Term + 1, Term), message.Index, message.IndexTerm, stateVersion: 0, CancellationToken.None);
                 if (would.Value is not PreVoteResult.Accepted)
                     Succession.Refused(message.Term);
                 return new(Outcome(would.Value is PreVoteResult.Accepted), would.Term, Index: 0);

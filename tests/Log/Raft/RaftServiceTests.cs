@@ -106,6 +106,25 @@ public sealed class RaftServiceTests : IAsyncLifetime
         await Silence();
     }
 
+    /// <summary>Else neither of the two would ever stand: one for its term, the other for its log.</summary>
+    [Theory]
+    [InlineData(2, true)]
+    [InlineData(0, false)]
+    public async Task Who_is_terms_behind_may_stand_if_it_knows_more(long itsLastEntry, bool mayStand)
+    {
+        await Eventually.Until("the library knows the others", () => _node.Raft.Others.Length == 2);
+        _leader.Send([.. Append(term: 1, after: 0, afterTerm: 0), .. Frame(new(RaftRequest.Append, Term: 3, Index: 1, IndexTerm: 1, Committed: 0))]);
+        Assert.Equal([(RaftOutcome.Accepted, 1), (RaftOutcome.Accepted, 1)], new[] { Hear(), Hear() });
+        await Eventually.Until("the leader is missed", () => HeardAt.Elapsed > 3 * _node.Options.ElectionTimeout);
+
+        var asking = new RaftMessage(RaftRequest.PreVote, Term: 1, itsLastEntry, IndexTerm: 1, Committed: 0);
+        _leader.Send([.. Frame(asking), .. Frame(asking with { Kind = RaftRequest.Vote, Term = 2 })]);
+
+        Assert.Equal(mayStand, Hear().Outcome is RaftOutcome.Accepted);
+        Assert.True(_leader.TryRead(out var vote));
+        Assert.Equal(new(RaftOutcome.Refused, Term: 3, Index: 0), RaftAnswer.Read(vote.Span));
+    }
+
     /// <summary>Gives the moment at which it began.</summary>
     private async Task<Timestamp> Silence()
     {
