@@ -65,6 +65,39 @@ public sealed class HangingDiskTests(ITestOutputHelper output)
         });
     });
 
+    [LabFact]
+    public Task A_follower_that_was_away_is_taken_back_while_the_disk_of_the_other_hangs() => OnDisks(async cluster =>
+    {
+        var leader = await cluster.WaitForLeader();
+        var followers = cluster.Nodes.Remove(leader);
+        var (hanging, away) = (_disks[followers[0].DataDirectory], followers[1]);
+        await using var before = await TestClient.Open(leader, Sheet, Password);
+        hanging.Hang();
+        Assert.True((await before.Set("k", 1)).Succeeded());
+
+        away.Kill();
+        await before.Send(new { action = "set", key = "k", value = "unsure" });
+        await away.Restart();
+
+        await using var after = await TestClient.Open(away, Sheet, Password);
+        Assert.True((await after.Set("k", 2)).Succeeded());
+        hanging.GoOn();
+    });
+
+    /// <summary>The leader stops waiting for such followers, which must not pass for their answer.</summary>
+    [LabFact]
+    public Task No_write_is_acknowledged_while_the_disks_of_both_followers_hang() => OnDisks(async cluster =>
+    {
+        var leader = await cluster.WaitForLeader();
+        await using var writer = await TestClient.Open(leader, Sheet, Password);
+        var hanging = cluster.Nodes.Remove(leader).Select(node => _disks[node.DataDirectory]).ToList();
+
+        hanging.ForEach(static disk => disk.Hang());
+
+        Assert.False((await writer.Set("k", "unsure")).Succeeded());
+        hanging.ForEach(static disk => disk.GoOn());
+    });
+
     /// <summary>They still answer the leader, and reads need no disk.</summary>
     [LabFact]
     public Task A_cluster_whose_followers_take_no_entries_does_not_stay_ready() => OnDisks(async cluster =>

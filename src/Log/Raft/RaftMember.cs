@@ -15,6 +15,9 @@ internal sealed class RaftMember(RaftNode raft, DurableLog log, RaftDialer diale
     /// <summary>So often an answer is looked for within two election timeouts.</summary>
     private const int MaxSilentLooks = 20;
 
+    /// <summary>Stands for the answer of a member whose disk hangs: the library begins no round, for anybody, while one is undecided (docs/adr/0081).</summary>
+    private static readonly RaftAnswer NoAnswerYet = new(RaftOutcome.Wait, Term: 0, Index: 0);
+
     private readonly Lock _gate = new();
     private IRaftClusterMember.ReplicationState _state;
     private RaftSession? _session;
@@ -41,6 +44,8 @@ internal sealed class RaftMember(RaftNode raft, DurableLog log, RaftDialer diale
     ClusterMemberStatus IClusterMember.Status => ClusterMemberStatus.Unknown;
 
     ref IRaftClusterMember.ReplicationState IRaftClusterMember.State => ref _state;
+
+    private TimeSpan Patience => 2 * electionTimeout;
 
     /// <summary>Tells the library from where on its next heartbeat has to bring entries.</summary>
     internal void Has(long index) => _state.NextIndex = index + 1;
@@ -81,13 +86,7 @@ internal sealed class RaftMember(RaftNode raft, DurableLog log, RaftDialer diale
     {
         var to = prevLogIndex + entries.Count;
         var answer = await BringAsync(term, prevLogIndex, to, token);
-        return new()
-        {
-            Term = answer.Term,
-            Value = answer.IsAccepted
-                ? new() { Result = Replicated(log.IsOfTerm(to, term)), LastIndex = to }
-                : new() { Result = HeartbeatResult.Rejected, LastIndex = answer.Index },
-        };
+        return new() { Term = answer.Term, Value = new() { Result = ResultOf(answer, log.IsOfTerm(to, term)), LastIndex = answer.IsAccepted ? to : answer.Index } };
     }
 
     /// <summary>The library offers a snapshot when there is one of what the member lacks. If the log still has the entries too, those are less.</summary>
@@ -97,7 +96,7 @@ internal sealed class RaftMember(RaftNode raft, DurableLog log, RaftDialer diale
         var answer = await BringAsync(term, snapshotIndex, snapshotIndex, token);
         if (answer.Outcome is RaftOutcome.Refused && answer.Term <= term)
             answer = await AskAsync(new(RaftRequest.InstallSnapshot, term, snapshotIndex, snapshot.Term, Committed: 0), token);
-        return new() { Term = answer.Term, Value = answer.IsAccepted ? Replicated(snapshot.Term == term) : HeartbeatResult.Rejected };
+        return new() { Term = answer.Term, Value = ResultOf(answer, snapshot.Term == term) };
     }
 
     public Task<long?> SynchronizeAsync(long commitIndex, CancellationToken token) => Task.FromResult<long?>(null);
@@ -129,7 +128,13 @@ internal sealed class RaftMember(RaftNode raft, DurableLog log, RaftDialer diale
         }
     }
 
-    private static HeartbeatResult Replicated(bool withLeaderTerm) => withLeaderTerm ? HeartbeatResult.ReplicatedWithLeaderTerm : HeartbeatResult.Replicated;
+    /// <summary>To the library <see cref="HeartbeatResult.Replicated"/> is a sign of life, and counts for no commit.</summary>
+    private static HeartbeatResult ResultOf(RaftAnswer answer, bool withLeaderTerm) => answer.Outcome switch
+    {
+        RaftOutcome.Accepted when withLeaderTerm => HeartbeatResult.ReplicatedWithLeaderTerm,
+        RaftOutcome.Accepted or RaftOutcome.Wait => HeartbeatResult.Replicated,
+        _ => HeartbeatResult.Rejected,
+    };
 
     /// <summary>
     /// Makes sure that the member has the log up to an entry. Refused: its log ends earlier than this one begins, or the term is over.
@@ -145,7 +150,7 @@ internal sealed class RaftMember(RaftNode raft, DurableLog log, RaftDialer diale
                 continue;
             // Its log ends earlier, or differs there: one step back (Raft, 5.3).
             after = Math.Min(answer.Index, after - 1);
-            if (answer.Outcome is RaftOutcome.NotNow || answer.Term > term || after < log.FirstEntryIndex - 1)
+            if (answer.Outcome is RaftOutcome.NotNow or RaftOutcome.Wait || answer.Term > term || after < log.FirstEntryIndex - 1)
                 return answer;
         }
     }
@@ -175,7 +180,7 @@ internal sealed class RaftMember(RaftNode raft, DurableLog log, RaftDialer diale
         try
         {
             session = await OpenAsync(token).WaitAsync(electionTimeout, token);
-            return await HearAsync(session, session.AskAsync(message), token);
+            return session.HasHangingDisk(Patience) ? NoAnswerYet : await HearAsync(session, session.AskAsync(message), token);
         }
         catch (Exception failed) when (failed is not OperationCanceledException || !token.IsCancellationRequested)
         {
@@ -185,7 +190,7 @@ internal sealed class RaftMember(RaftNode raft, DurableLog log, RaftDialer diale
         }
     }
 
-    /// <summary>Waits for an answer as long as the member says anything; what it was asked before may take it long.</summary>
+    /// <summary>Waits for an answer as long as the member says anything, unless its disk hangs; what it was asked before may take it long.</summary>
     /// <exception cref="TimeoutException">It has said nothing for two election timeouts.</exception>
     internal async Task<RaftAnswer> HearAsync(RaftSession session, Task<RaftAnswer> answer, CancellationToken token)
     {
@@ -193,13 +198,15 @@ internal sealed class RaftMember(RaftNode raft, DurableLog log, RaftDialer diale
         for (var silentLooks = 0; ;)
         {
             var heardAt = session.HeardAt;
-            await ((Task)answer).WaitAsync(2 * electionTimeout / MaxSilentLooks, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await ((Task)answer).WaitAsync(Patience / MaxSilentLooks, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             token.ThrowIfCancellationRequested();
             // A loop that its clients hold up must not cost the leadership.
             if (!answer.IsCompleted)
                 session.Answers.StandIn();
             if (answer.IsCompleted)
                 return await answer;
+            if (session.HasHangingDisk(Patience))
+                return NoAnswerYet;
             silentLooks = session.HeardAt == heardAt ? silentLooks + 1 : 0;
             if (silentLooks == MaxSilentLooks)
                 throw new TimeoutException("It does not answer.");

@@ -124,7 +124,7 @@ internal enum RaftOutcome : byte
 /// <summary>An answer: outcome:1 term:8 index:8.</summary>
 /// <param name="Outcome">Of the request.</param>
 /// <param name="Term">The answering node's.</param>
-/// <param name="Index">Up to which the answering node has what the leader has; if it did not accept, its last entry.</param>
+/// <param name="Index">Up to which the answering node has what the leader has; if it did not accept, its last entry. While it has the leader wait: the entry that is being synced, or 0.</param>
 internal readonly record struct RaftAnswer(RaftOutcome Outcome, long Term, long Index)
 {
     internal const int Bytes = RaftConnection.LengthBytes + 1 + 8 + 8;

@@ -35,7 +35,7 @@ internal sealed class RaftService(RaftNode raft, DurableLog log, string from, Ra
 
     internal void Run()
     {
-        Action wait = SayWait;
+        Action wait = () => SayWait(syncing: 0);
         Func<TimeSpan> maySleep = HearIfDue;
         try
         {
@@ -112,7 +112,7 @@ internal sealed class RaftService(RaftNode raft, DurableLog log, string from, Ra
             // Earlier entries need not wait for this one's sync, unless they are of an earlier term: it may be this one that commits them (Raft, 5.4.2).
             if (!taken.Synced.IsCompleted && log.TryCommitInTerm(taken.Answer.Term, Math.Min(taken.Committed, log.LastSyncedEntryIndex)))
                 log.Apply();
-            var isHere = IsOnMedium(taken.Synced);
+            var isHere = IsOnMedium(taken.Synced, taken.Answer.Index);
             Answer(isHere ? taken.Answer : Missed(RaftOutcome.NotNow));
             committed = isHere ? Math.Max(committed, taken.Committed) : committed;
         }
@@ -124,12 +124,12 @@ internal sealed class RaftService(RaftNode raft, DurableLog log, string from, Ra
     }
 
     /// <summary>Waits for it. False: the medium has failed, or another leader has just replaced these entries.</summary>
-    private bool IsOnMedium(Task synced)
+    private bool IsOnMedium(Task synced, long last)
     {
         try
         {
             while (!synced.IsCompleted && Task.WaitAny([synced], SayWaitEveryMs) < 0)
-                SayWait();
+                SayWait(syncing: last);
             synced.GetAwaiter().GetResult();
             return true;
         }
@@ -142,13 +142,13 @@ internal sealed class RaftService(RaftNode raft, DurableLog log, string from, Ra
     private RaftAnswer Missed(RaftOutcome outcome) => new(outcome, log.Promises.Term, log.LastEntryIndex);
 
     /// <summary>While something takes long: keeps this node from standing for election, and the leader from taking it for dead.</summary>
-    private void SayWait()
+    private void SayWait(long syncing)
     {
         if (SilentMs < SayWaitEveryMs)
             return;
         _heardAt = Environment.TickCount64; // also if the sender is no leader yet
         HearAgain();
-        Answer(new(RaftOutcome.Wait, Term: 0, Index: 0));
+        Answer(new(RaftOutcome.Wait, Term: 0, syncing));
     }
 
     /// <summary>Answers how long the thread may sleep before it asks again, in whole milliseconds.</summary>

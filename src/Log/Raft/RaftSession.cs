@@ -50,6 +50,9 @@ internal sealed class RaftSession : IDisposable
     private int _inFlight;
     private long _pushedAt;
     private long _heardAt;
+
+    /// <summary>When the member began to say nothing but that it waits for its medium, by the clock of <see cref="HeardAt"/>; or 0.</summary>
+    private long _syncsSince;
     private bool _isOver;
     private volatile bool _isNear;
 
@@ -102,6 +105,11 @@ internal sealed class RaftSession : IDisposable
         }
         return answer.Task;
     }
+
+    /// <summary>Whether the member has been saying for so long that it waits for its medium, and has not been silent for as long since.</summary>
+    internal bool HasHangingDisk(TimeSpan patience)
+        => IsOpen && Volatile.Read(ref _syncsSince) is > 0 and var since
+            && HeardAt - since >= patience.TotalMilliseconds && Environment.TickCount64 - HeardAt < patience.TotalMilliseconds;
 
     /// <summary>The last entry that the member has on its medium, if it follows in that term; otherwise -1.</summary>
     internal long Matched(long term)
@@ -287,6 +295,10 @@ internal sealed class RaftSession : IDisposable
     internal void Heard(RaftAnswer answer)
     {
         Volatile.Write(ref _heardAt, Environment.TickCount64);
+        if (answer is not { Outcome: RaftOutcome.Wait, Index: > 0 })
+            Volatile.Write(ref _syncsSince, 0);
+        else if (_syncsSince == 0)
+            Volatile.Write(ref _syncsSince, _heardAt);
         if (answer.Outcome is RaftOutcome.Wait)
             return;
         Question question;
