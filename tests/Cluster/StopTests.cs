@@ -24,7 +24,8 @@ public sealed class StopTests(ITestOutputHelper output) : ClusterTest(output)
             await client.SendText("""{"action":"set","key":"k","value":"kept"}""");
             Assert.True((await client.Receive()).Json().Succeeded());
             stopping.Terminate();
-            Assert.Equal(1001, (await client.Receive()).CloseCode);
+            var goodbye = await client.Receive();
+            Assert.Equal((1001, "this node stops, reconnect to another"), (goodbye.CloseCode, goodbye.Reason));
             await client.Close(1001);
             Assert.Equal(0, await stopping.WaitForExit(StopLimit));
         }

@@ -17,7 +17,7 @@ const OPEN = 1;
  * @typedef {object} Handlers
  * @property {(at: import('./message.js').ServerMessage) => void} opened the sheet is open; its content, or what was missed, comes next
  * @property {(message: import('./message.js').ServerMessage) => void} heard each message after that, in order
- * @property {(end: { code?: number, isSilent?: boolean, error: AdvoCacheError }) => void} ended once: the connection is over, with the close code if there was one
+ * @property {(end: { code?: number, reason?: string, isSilent?: boolean, error: AdvoCacheError }) => void} ended once: the connection is over, with the code and reason of a close frame if there was one
  * @property {() => void} [silent] nothing was heard for half of the limit: whatever the node answers will do
  */
 
@@ -69,7 +69,7 @@ export class Connection {
             if (this.#socket.readyState !== OPEN)
                 setTimeout(() => this.end(this.#closeError(NEVER_OPENED)), 0);
         };
-        this.#socket.onclose = ({ code, reason }) => this.#end({ code, error: this.#closeError(code, reason) });
+        this.#socket.onclose = ({ code, reason }) => this.#end({ code, reason, error: this.#closeError(code, reason) });
     }
 
     /** Whether it takes more now; if not, it will when an answer has come. */

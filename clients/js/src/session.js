@@ -10,6 +10,8 @@ const FIRST_DELAY_MS = 50;
 /** A connection that breaks sooner counts as one that was not had. */
 const STEADY_MS = 1_000;
 const GOING_AWAY = 1001;
+/** The node's own reason for that, having answered all that it carried out. A proxy that goes away uses the same code. */
+const NODE_STOPS = 'this node stops, reconnect to another';
 const TOO_LARGE = 1009;
 /** Trying again would not help, and would look like an attack. */
 const FINAL_CODES = new Set(['invalid_password', 'bad_request', 'invalid_json', 'not_found']);
@@ -97,7 +99,7 @@ export class SheetSession {
         let failures = 0;
         while (!this.#closing.signal.aborted) {
             this.#outage.tried();
-            const { code, error, followedAt } = await this.#follow(this.#nodes.next());
+            const { code, reason, error, followedAt } = await this.#follow(this.#nodes.next());
             if (FINAL_CODES.has(error.code)) {
                 // Not what was wrong with the nodes that were tried before.
                 this.lastError = error;
@@ -114,7 +116,7 @@ export class SheetSession {
                 if (now() - followedAt > STEADY_MS)
                     failures = 0;
             }
-            this.#requests.reopen({ nothingHappened: code === GOING_AWAY, isTooLarge: code === TOO_LARGE });
+            this.#requests.reopen({ nothingHappened: code === GOING_AWAY && reason === NODE_STOPS, isTooLarge: code === TOO_LARGE });
             this.#become(this.state === 'connecting' ? 'connecting' : 'reconnecting', error);
             await this.#pause(failures++);
         }

@@ -4,13 +4,13 @@ import { until } from './support/eventually.js';
 import { beginWithFirst, breakOff, hold, open, start } from './support/scripted-clients.js';
 import { WebSocket } from './support/web-socket.js';
 
-test('After 1001 everything without an answer is asked again, in its order', async () => {
+test('After a node has stopped everything without an answer is asked again, in its order', async () => {
     const asked = [];
     const node = await start(
         async (peer) => {
             await peer.open();
             asked.push(await peer.take(3));
-            peer.close(1001);
+            peer.close(1001, 'this node stops, reconnect to another');
         },
         async (peer) => {
             await peer.open();
@@ -26,6 +26,25 @@ test('After 1001 everything without an answer is asked again, in its order', asy
     assert.deepEqual(asked[1], asked[0]);
     assert.deepEqual(results.map(({ index }) => index), [10, 11, 12]);
     assert.equal(client.get('a'), 3);
+});
+
+test('A proxy that goes away does not know what has happened', async () => {
+    const node = await start(
+        async (peer) => {
+            await peer.open();
+            await peer.next();
+            peer.close(1001);
+        },
+        async (peer) => {
+            await peer.open();
+            await peer.next();
+            peer.send({ success: true, index: 10, version: 10 });
+            await hold(peer);
+        });
+    const client = await open(node);
+
+    await assert.rejects(client.set('a', 1, { ifVersion: 0 }), { code: 'unavailable', maybe: true });
+    await client.set('b', 2);
 });
 
 test('What a node without a majority cannot read is asked of the next, unless the node stays', async () => {

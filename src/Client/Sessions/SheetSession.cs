@@ -83,7 +83,7 @@ internal sealed class SheetSession(AdvoCacheClientOptions options, NearCache cac
                     logger.Disconnected(node, socket.CloseStatus?.ToString() ?? "without a close status");
                     if (socket.CloseStatus == WebSocketCloseStatus.MessageTooBig)
                         requests.FailOldest(new(ErrorCode.BadRequest, "The request is larger than the server takes (8 MiB unless it is set otherwise)."));
-                    requests.Reopen(nothingHappened: socket.CloseStatus == WebSocketCloseStatus.EndpointUnavailable);
+                    requests.Reopen(nothingHappened: socket.NodeStops);
                 }
             }
             catch (AdvoCacheException wrong) when (wrong.Code is ErrorCode.InvalidPassword or ErrorCode.BadRequest or ErrorCode.NotFound)

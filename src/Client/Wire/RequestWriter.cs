@@ -16,6 +16,7 @@ internal static class RequestWriter
     {
         json.WriteString("sheet", options.Sheet);
         json.WriteString("password", options.Password);
+        json.WriteBoolean("linger", true); // or a proxy that goes away would say goodbye for this client
         if (!options.CreateSheet)
             json.WriteBoolean("create", false);
         if (from is not { } point)

@@ -23,6 +23,9 @@ internal sealed class SheetSocket : IAsyncDisposable
     /// <summary>Why the server closed, if it said so.</summary>
     internal WebSocketCloseStatus? CloseStatus => _socket.CloseStatus;
 
+    /// <summary>The node itself says so, having answered all that it carried out. A proxy that goes away uses the same code.</summary>
+    internal bool NodeStops => _socket is { CloseStatus: WebSocketCloseStatus.EndpointUnavailable, CloseStatusDescription: "this node stops, reconnect to another" };
+
     internal static async Task<SheetSocket> ConnectAsync(Uri node, TimeSpan keepAliveTimeout, CancellationToken token)
     {
         var socket = new SheetSocket(keepAliveTimeout);

@@ -52,7 +52,7 @@ internal static class Refusals
     /// <summary>Why connections are closed when the node is cut off.</summary>
     internal static byte[] CutOffReason { get; } = "this node is cut off from the majority, use another"u8.ToArray();
 
-    /// <summary>Why connections are closed when the node stops.</summary>
+    /// <summary>Why connections are closed when the node stops. A part of the protocol: by it clients tell this node's close frame from a proxy's.</summary>
     internal static byte[] StoppingReason { get; } = "this node stops, reconnect to another"u8.ToArray();
 
     /// <summary>For whoever waits for a lock when the connection ends, from whichever side.</summary>

@@ -94,8 +94,8 @@ export class Peer {
             this.send({ success: true, value: {} });
     }
 
-    close(code) {
-        this.#socket.close(code);
+    close(code, reason) {
+        this.#socket.close(code, reason);
     }
 
     /** Ends the connection without a word. */
