@@ -14,6 +14,9 @@ internal sealed class NearCache
     private readonly Dictionary<string, Covered> _covered = new(StringComparer.Ordinal);
     private readonly Lock _gate = new();
 
+    /// <summary>Only during <see cref="Replace"/>.</summary>
+    private List<(string Key, CachedEntry? Entry)>? _untold;
+
     /// <summary>Told of each change of the view, in order: the key and what it has now (null: nothing). No lock of its own may be taken that is held around calls here.</summary>
     internal Action<string, CachedEntry?> Changed { get; set; } = static (_, _) => { };
 
@@ -91,22 +94,37 @@ internal sealed class NearCache
         }
     }
 
-    /// <summary>Takes the whole content of the sheet in the place of what was known.</summary>
+    /// <summary>Takes the whole content of the sheet in the place of what was known. It is in no order, so its changes are told when all are in place.</summary>
     internal void Replace(ReadOnlySpan<byte> data)
     {
         lock (_gate)
         {
-            var present = new HashSet<string>(StringComparer.Ordinal);
-            for (var reader = new ContentReader(data); reader.TryRead(out var key, out var extent);)
+            var untold = _untold = [];
+            try
             {
-                var json = data[extent];
-                present.Add(key);
-                if (!_covered.ContainsKey(key) && _view.TryGetValue(key, out var known) && known.Json.AsSpan().SequenceEqual(json))
-                    continue;
-                Commit(key, new(json.ToArray()));
+                CommitWhole(data);
             }
-            CommitDeletion(key => !present.Contains(key));
+            finally
+            {
+                _untold = null;
+                foreach (var (key, entry) in untold)
+                    Changed(key, entry);
+            }
         }
+    }
+
+    private void CommitWhole(ReadOnlySpan<byte> data)
+    {
+        var present = new HashSet<string>(StringComparer.Ordinal);
+        for (var reader = new ContentReader(data); reader.TryRead(out var key, out var extent);)
+        {
+            var json = data[extent];
+            present.Add(key);
+            if (!_covered.ContainsKey(key) && _view.TryGetValue(key, out var known) && known.Json.AsSpan().SequenceEqual(json))
+                continue;
+            Commit(key, new(json.ToArray()));
+        }
+        CommitDeletion(key => !present.Contains(key));
     }
 
     private void Commit(LocalWrite write)
@@ -164,7 +182,10 @@ internal sealed class NearCache
             _view.TryRemove(key, out _);
         else
             _view[key] = entry;
-        Changed(key, entry);
+        if (_untold is null)
+            Changed(key, entry);
+        else
+            _untold.Add((key, entry));
     }
 
     /// <summary>A key with own writes on their way: what it has without them, and how many they are.</summary>

@@ -26,6 +26,20 @@ public class NearCacheTests
         Assert.Equal(["k=1"], _told);
     }
 
+    /// <summary>Who hears of one change may rely on those before it in the log, and a whole sheet comes in no order.</summary>
+    [Fact]
+    public void A_whole_sheet_is_in_place_before_any_of_its_changes_is_told()
+    {
+        _cache.Replace("""{"changed":1,"gone":1,"same":1}"""u8);
+        _told.Clear();
+        _cache.Changed += (_, _) => Assert.Equal(("2", false), (Value("changed"), _cache.View.ContainsKey("gone")));
+
+        _cache.Replace("""{"new":2,"changed":2,"same":1}"""u8);
+        Hear("""{"type":"replicate","key":"later","value":3,"index":5}""");
+
+        Assert.Equal(["new=2", "changed=2", "gone=gone", "later=3"], _told);
+    }
+
     [Fact]
     public void A_write_that_did_not_take_effect_uncovers_what_others_wrote()
     {
