@@ -108,11 +108,14 @@ export class LockSession {
 
     async #release() {
         clearTimeout(this.#timer);
+        const released = unavailable(`The lock ${JSON.stringify(this.#name)} was released.`);
         if (this.isHeld) {
+            // The next owner may have it long before the answer is here. Not within this call, which a listener may repeat.
+            queueMicrotask(() => this.#lost.abort(released));
             // When it is not answered, the goodbye frees the lock, or the end of the connection does.
             await this.#ask(unlockRequest(this.#name), UNLOCK_TIMEOUT_MS).catch((failure) => { this.#end ??= failure; });
         }
-        this.abandon(unavailable(`The lock ${JSON.stringify(this.#name)} was released.`));
+        this.abandon(released);
     }
 
     #holdFrom(since, ttlSeconds) {

@@ -14,6 +14,17 @@ before(async () => {
 
 after(() => cluster?.stop());
 
+test('A lock that is being freed is lost before the answer: another may have it by then', async (t) => {
+    const [client] = await connectAll(t, [cluster.nodes[0]], newSheet());
+    const held = await client.lock('job');
+
+    const releasing = held.release();
+    await Promise.resolve();
+
+    assert.deepEqual([held.isHeld, held.lost.aborted], [false, true]);
+    await releasing;
+});
+
 test('A lock is held by one and handed over with a greater token', async (t) => {
     const [one, other] = await connectAll(t, cluster.nodes.slice(0, 2), newSheet());
     const held = await one.lock('job');

@@ -24,7 +24,7 @@ public sealed class HeldLock : IAsyncDisposable
     /// <summary>For writes that may happen only while the lock is held.</summary>
     public Fence Fence => new(Name, Token);
 
-    /// <summary>Cancelled when the lock is lost: the connection broke, it could not be renewed, or its time is over.</summary>
+    /// <summary>Cancelled when the lock is lost: the connection broke, it could not be renewed, its time is over, or it is being freed.</summary>
     public CancellationToken Lost => _session.Lost;
 
     /// <summary>Whether it is held, as far as this process knows.</summary>

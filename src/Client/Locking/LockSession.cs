@@ -88,9 +88,12 @@ internal sealed class LockSession : IAsyncDisposable
         await _ending.CancelAsync().ConfigureAwait(false);
         // Whoever hears that the lock is lost may be who disposes it; he is not waited for longer.
         await _renewing.WaitAsync(UnlockTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var isHeld = _isHeld && !Lost.IsCancellationRequested;
+        // Before the unlock: the next owner may have it long before the answer is here.
+        var losing = LoseAsync(null);
         try
         {
-            if (_isHeld && !Lost.IsCancellationRequested)
+            if (isHeld)
                 wasHeld = (await AskAsync(RequestWriter.Unlock(_name), UnlockTimeout, CancellationToken.None).ConfigureAwait(false)).Refusal is null;
         }
         catch (Exception gone) when (gone is AdvoCacheException or WebSocketException or OperationCanceledException or IOException)
@@ -100,8 +103,7 @@ internal sealed class LockSession : IAsyncDisposable
         if (_options.LeaveOnDispose)
             await _socket.LeaveAsync(_receiving).ConfigureAwait(false);
         await _socket.DisposeAsync().ConfigureAwait(false);
-        await _receiving.WaitAsync(UnlockTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await LoseAsync(null).ConfigureAwait(false);
+        await Task.WhenAll(_receiving, losing).WaitAsync(UnlockTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return wasHeld;
     }
 

@@ -28,6 +28,25 @@ public sealed class LockTests(SingleNodeFixture fixture) : ClientTest, IClassFix
     }
 
     [Fact]
+    public async Task A_lock_that_is_being_freed_is_lost_before_another_has_it()
+    {
+        var sheet = NewSheet();
+        await using var relay = new Relay(fixture.Node.WebSocketAddress.Port);
+        await using var one = await AdvoCacheClient.ConnectAsync(OptionsFor([], sheet) with { Nodes = [new($"ws://127.0.0.1:{relay.Port}/ws")] });
+        await using var other = await Connect(fixture.Node, sheet);
+        var held = await one.LockAsync("job");
+        Assert.NotNull(held);
+
+        relay.HoldUp();
+        var freeing = held.ReleaseAsync();
+        await using var next = await other.LockAsync("job");
+
+        Assert.Equal((false, true), (held.IsHeld, next?.IsHeld));
+        relay.LetGo();
+        await freeing;
+    }
+
+    [Fact]
     public async Task A_client_that_is_disposed_frees_its_locks()
     {
         var sheet = NewSheet();
