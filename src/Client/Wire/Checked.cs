@@ -30,6 +30,8 @@ internal static class Checked
     /// <summary>One JSON value, without white space around it, which the server would not keep. What followed would be read as fields of the request.</summary>
     internal static ReadOnlyMemory<byte> Json(ReadOnlyMemory<byte> json, [CallerArgumentExpression(nameof(json))] string? name = null)
     {
+        if (!System.Text.Unicode.Utf8.IsValid(json.Span))
+            throw new ArgumentException("The value is not UTF-8.", name);
         try
         {
             var reader = new Utf8JsonReader(json.Span, new JsonReaderOptions { MaxDepth = MaxDepth });

@@ -42,6 +42,14 @@ public sealed class AdvoCacheClientTests(SingleNodeFixture fixture) : ClientTest
         Assert.Equal(HealthStatus.Healthy, Assert.Single(report.Entries).Value.Status);
     }
 
+    /// <summary>The node would end one connection after the other for it.</summary>
+    [Fact]
+    public async Task What_is_not_utf8_is_refused_at_once()
+    {
+        await using var client = await Connect(fixture.Node, NewSheet());
+        await Assert.ThrowsAsync<ArgumentException>(() => client.SetRawAsync("k", Encoding.Latin1.GetBytes("\"\u00e9\"")));
+    }
+
     [Fact]
     public async Task Raw_json_comes_back_byte_for_byte()
     {
