@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using AdvoCache.Client.Creating;
 using AdvoCache.Client.NearCaching;
 using AdvoCache.Client.Wire;
 
@@ -14,7 +15,10 @@ public sealed partial class AdvoCacheClient
     private const string FreshMark = "\u0000fresh";
     private const string CreatingLock = "\u0000create:";
 
-    private readonly ConcurrentDictionary<string, Lazy<Task>> _creating = new(StringComparer.Ordinal);
+    /// <summary>For the lock of a stale value that another makes anew: each question is a connection of its own.</summary>
+    private static readonly TimeSpan AskAgainAfter = TimeSpan.FromSeconds(1);
+
+    private readonly ConcurrentDictionary<string, Creation> _creating = new(StringComparer.Ordinal);
 
     /// <summary>
     /// The local value, or else one that <paramref name="factory"/> makes. Of all callers in all processes that miss the same key one runs its
@@ -22,7 +26,7 @@ public sealed partial class AdvoCacheClient
     /// overwritten, and is the result. If the factory fails, those who wait for it in this process fail as well; who asks afterwards tries anew. When the cluster cannot be asked within
     /// <see cref="CreateOptions.WaitForOthers"/>, the factory makes a value that is not kept.
     /// </summary>
-    /// <exception cref="AdvoCacheException">The value could not be kept for another reason than that, or the client is closed.</exception>
+    /// <exception cref="AdvoCacheException">The value could not be kept for another reason than that, the key is longer than 2,040 bytes, or the client is closed.</exception>
     /// <exception cref="JsonException">The key has a value of another type.</exception>
     public Task<T?> GetOrCreateAsync<T>(string key, Func<CancellationToken, Task<T>> factory, CreateOptions? options = null, CancellationToken token = default)
         => GetOrCreateAsync(key, _serializer.TypeInfo<T>(), factory, options, token);
@@ -60,13 +64,14 @@ public sealed partial class AdvoCacheClient
     {
         while (true)
         {
-            var mine = new Lazy<Task>(() => CreateUnderLockAsync(key, factory, type, options, token));
+            var mine = new Creation(creation => CreateUnderLockAsync(creation, key, factory, type, options, token));
             var creating = _creating.GetOrAdd(key, mine);
             if (creating == mine)
                 return await CreateFirstAsync<T>(key, mine, token).ConfigureAwait(false);
+            var isOutdated = creating.HasAppeared;
             try
             {
-                if (!await ComesInTimeAsync(key, creating.Value, options.WaitForOthers, token).ConfigureAwait(false))
+                if (!await ComesInTimeAsync(key, creating.Making, options.WaitForOthers, token).ConfigureAwait(false))
                     return await MakeAsync(key, replaced: 0, factory, type, options, held: null, token).ConfigureAwait(false);
             }
             catch (OperationCanceledException) when (!token.IsCancellationRequested)
@@ -76,22 +81,24 @@ public sealed partial class AdvoCacheClient
             if (TryGet(key, type, out var value))
                 return value;
             // Made, but not kept.
-            if (creating.Value is Task<T?> { IsCompletedSuccessfully: true } made)
+            if (!isOutdated && creating.Making is Task<T?> { IsCompletedSuccessfully: true } made)
                 return await made.ConfigureAwait(false);
+            if (creating.Making.IsCompleted)
+                _creating.TryRemove(new(key, creating));
         }
     }
 
-    private async Task<T?> CreateFirstAsync<T>(string key, Lazy<Task> mine, CancellationToken token)
+    private async Task<T?> CreateFirstAsync<T>(string key, Creation mine, CancellationToken token)
     {
         try
         {
-            return await ((Task<T?>)mine.Value).WaitAsync(token).ConfigureAwait(false);
+            return await ((Task<T?>)mine.Making).WaitAsync(token).ConfigureAwait(false);
         }
         finally
         {
             _creating.TryRemove(new(key, mine));
             // When this caller was cancelled it may still go on, and fail.
-            mine.Value.Observe();
+            mine.Making.Observe();
         }
     }
 
@@ -113,11 +120,13 @@ public sealed partial class AdvoCacheClient
     }
 
     private async Task<T?> CreateUnderLockAsync<T>(
-        string key, Func<CancellationToken, Task<T>> factory, JsonTypeInfo<T> type, CreateOptions options, CancellationToken token)
+        Creation creation, string key, Func<CancellationToken, Task<T>> factory, JsonTypeInfo<T> type, CreateOptions options, CancellationToken token)
     {
         using var activity = ClientMetrics.Activities.StartActivity("create", ActivityKind.Client);
         using var watched = _watch.WaitFor(key);
-        if (TryGet(key, type, out var early))
+        var isThere = TryGet(key, type, out var early);
+        creation.AppearsWith(isThere ? Task.CompletedTask : watched.Appears);
+        if (isThere)
             return early;
         var held = await LockUnlessAsync(watched.Appears, key, options, token).ConfigureAwait(false);
         try
@@ -237,12 +246,12 @@ public sealed partial class AdvoCacheClient
     /// <summary>Makes a stale value anew if nobody else does.</summary>
     private async Task RefreshAsync<T>(string key, Func<CancellationToken, Task<T>> factory, JsonTypeInfo<T> type, CreateOptions options)
     {
-        var refreshing = new Lazy<Task>(RefreshUnderLockAsync);
+        var refreshing = new Creation(_ => RefreshUnderLockAsync());
         if (_creating.GetOrAdd(FreshKey(key), refreshing) != refreshing)
             return;
         try
         {
-            await refreshing.Value.ConfigureAwait(false);
+            await refreshing.Making.ConfigureAwait(false);
         }
         catch (Exception failure)
         {
@@ -257,7 +266,10 @@ public sealed partial class AdvoCacheClient
         {
             var locking = new LockOptions { TimeToLive = options.LockTimeToLive, Wait = TimeSpan.Zero };
             if (await LockAsync(CreatingLock + key, locking, _closing.Token).ConfigureAwait(false) is not { } held)
+            {
+                await Task.Delay(AskAgainAfter, _options.Time, _closing.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 return;
+            }
             await using (held.ConfigureAwait(false))
             {
                 // A factory that hangs must not keep all others from making the value.

@@ -12,6 +12,8 @@ const CREATING_LOCK = '\u0000create:';
 const FRESH_MARK = '\u0000fresh';
 /** How much longer than it is ready to wait a caller stays for the cluster's answer, if there is a connection. */
 const ANSWER_MS = 2_000;
+/** For the lock of a stale value that another makes anew: each question is a connection of its own. */
+const ASK_AGAIN_MS = 1_000;
 
 /** Values that are made when they are missing or stale: by one caller in the whole cluster. */
 export class Creations {
@@ -207,8 +209,12 @@ export class Creations {
 
     async #refreshUnderLock(key, factory, how) {
         const held = await this.#client.lock(CREATING_LOCK + key, { ttlSeconds: how.lockTtlSeconds, waitMs: 0 });
-        if (!held)
+        if (!held) {
+            const { signal, unlink } = this.#closing.link();
+            await pause(ASK_AGAIN_MS, signal);
+            unlink();
             return;
+        }
         // One that hangs must not keep all others from making it.
         const limit = new AbortController();
         const limitMs = Math.max(how.waitMs, how.lockTtlSeconds * 1000);

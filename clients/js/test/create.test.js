@@ -356,6 +356,22 @@ test('What another client keeps fresh is not made anew, what it left stale is', 
     assert.equal(made, 1);
 });
 
+test('While another makes a stale value anew its lock is asked for once a second', async (t) => {
+    const [client] = await connectAll(t, [cluster.nodes[0]], newSheet());
+    const read = () => client.getOrCreate('k', () => 'new', { ttlSeconds: 600, staleForSeconds: 600 });
+    await client.set('k', 'stale');
+    const others = await client.lock('\u0000create:k');
+    const asked = t.mock.method(client, 'lock').mock;
+    const began = performance.now();
+
+    for (let i = 0; i < 300; i++)
+        await Promise.all([read(), client.set('beside', i)]);
+
+    assert.ok(asked.callCount() <= 1 + Math.ceil((performance.now() - began) / 1000), `${asked.callCount()} times`);
+    await others.release();
+    await until('it is made anew', async () => (await read()) === 'new');
+});
+
 test('A refresh that fails is told, keeps the old value, and is tried again', async (t) => {
     const [client] = await connectAll(t, [cluster.nodes[0]], newSheet());
     const told = [];

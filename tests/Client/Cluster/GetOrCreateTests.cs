@@ -1,5 +1,7 @@
+using System.Diagnostics;
 using AdvoCache.Client;
 using AdvoCache.Tests.Support;
+using Microsoft.Extensions.Time.Testing;
 
 namespace AdvoCache.Tests.Client.Cluster;
 
@@ -23,6 +25,56 @@ public sealed class GetOrCreateTests(SingleNodeFixture fixture) : ClientTest, IC
         Assert.Equal(1, made);
         foreach (var client in clients)
             await client.DisposeAsync();
+    }
+
+    /// <summary>Its maker is mostly still freeing the lock then.</summary>
+    [Fact]
+    public async Task What_was_deleted_right_after_it_was_made_is_made_anew()
+    {
+        await using var client = await Connect(fixture.Node, NewSheet());
+        foreach (var key in Enumerable.Range(0, 20).Select(static number => $"k{number}"))
+        {
+            var making = client.GetOrCreateAsync(key, static _ => Task.FromResult("old"));
+            await client.GetOrCreateAsync(key, static _ => Task.FromResult("old"));
+            await client.DeleteAsync(key);
+
+            Assert.Equal("new", await client.GetOrCreateAsync(key, static _ => Task.FromResult("new")));
+            await making;
+        }
+    }
+
+    /// <summary>Each question is a connection of its own.</summary>
+    [Fact]
+    public async Task While_another_makes_a_stale_value_anew_its_lock_is_asked_for_once_a_second()
+    {
+        var time = new FakeTimeProvider();
+        await using var client = await AdvoCacheClient.ConnectAsync(OptionsFor([fixture.Node], NewSheet()) with { Time = time });
+        await client.SetAsync("k", "stale");
+        var others = await client.LockAsync("\0create:k");
+        Assert.NotNull(others);
+        var asked = 0;
+        using var test = new Activity("test");
+        using var listener = new ActivityListener
+        {
+            ShouldListenTo = static source => source.Name == "AdvoCache.Client",
+            Sample = (ref _) => Activity.Current == test ? ActivitySamplingResult.AllData : ActivitySamplingResult.None,
+            ActivityStarted = started => Interlocked.Add(ref asked, started.Parent == test && started.OperationName == "lock" ? 1 : 0),
+        };
+        ActivitySource.AddActivityListener(listener);
+        test.Start();
+
+        for (var read = 0; read < 300; read++)
+            await Task.WhenAll(Read(), client.SetAsync("beside", read));
+
+        Assert.Equal(1, asked);
+        await others.DisposeAsync();
+        await Eventually.Until("it is made anew", async () =>
+        {
+            time.Advance(TimeSpan.FromMilliseconds(100));
+            return await Read() == "new";
+        });
+
+        Task<string?> Read() => client.GetOrCreateAsync("k", static _ => Task.FromResult("new"), new() { TimeToLive = TimeSpan.FromMinutes(1), StaleFor = TimeSpan.FromMinutes(1) });
     }
 
     [Fact]
