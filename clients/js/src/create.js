@@ -41,6 +41,9 @@ export class Creations {
 
     /** The local copy has a value for the key now. */
     appeared(key) {
+        const creation = this.#creating.get(key);
+        if (creation)
+            creation.hasAppeared = true;
         this.#watching.get(key)?.resolve();
         this.#watching.delete(key);
     }
@@ -64,9 +67,10 @@ export class Creations {
             const other = this.#creating.get(key);
             if (!other)
                 return await this.#create(key, factory, how);
+            const isOutdated = other.hasAppeared;
             if (!(await this.#comesInTime(key, other, how)))
                 return await this.#makeAlone(key, factory, how);
-            if (other.value !== undefined)
+            if (!isOutdated && other.value !== undefined)
                 return other.value;
         }
     }

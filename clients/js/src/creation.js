@@ -6,6 +6,8 @@ export class Creation {
     making;
     /** What was made. Without a connection the local copy does not get it. */
     value;
+    /** The local copy has had the key meanwhile. Who misses it after that comes behind its deletion, and must not take what was made. */
+    hasAppeared = false;
     #beginning = deferred();
     #beganAt;
 

@@ -372,6 +372,21 @@ test('While another makes a stale value anew its lock is asked for once a second
     await until('it is made anew', async () => (await read()) === 'new');
 });
 
+test('What is deleted while its maker still marks it as fresh is made anew', async (t) => {
+    const [client] = await connectAll(t, [cluster.nodes[0]], newSheet());
+    const how = { ttlSeconds: 600, staleForSeconds: 600 };
+    let mark;
+    t.mock.method(client, 'set', () => new Promise((resolve) => { mark = resolve; }), { times: 1 });
+    const first = client.getOrCreate('k', () => 'old', how);
+    await until('it is being marked', () => mark !== undefined);
+    await client.delete('k');
+
+    const second = client.getOrCreate('k', () => 'new', how);
+    mark();
+
+    assert.deepEqual(await Promise.all([first, second]), ['old', 'new']);
+});
+
 test('A refresh that fails is told, keeps the old value, and is tried again', async (t) => {
     const [client] = await connectAll(t, [cluster.nodes[0]], newSheet());
     const told = [];
