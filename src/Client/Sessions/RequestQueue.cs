@@ -4,7 +4,7 @@ namespace AdvoCache.Client.Sessions;
 
 /// <summary>
 /// All requests that wait for their answers, in the order of asking: those sent on the present connection first. Answers come in that
-/// order. Invariant: after a broken connection what goes out again does so in the same order, so a later write is never overtaken.
+/// order. Invariant: after a broken connection what goes out again does so in the same order.
 /// </summary>
 internal sealed class RequestQueue(int maxPending, TimeProvider time)
 {
