@@ -45,8 +45,7 @@ public sealed class HangingDiskTests(ITestOutputHelper output)
         Assert.True((await writer.Set("k", 1)).Succeeded());
         await Eventually.Until("both followers have it", () => BothAre(static behind => behind == 0));
 
-        var hanging = cluster.Nodes.Remove(leader).Select(node => _disks[node.DataDirectory]).ToList();
-        hanging.ForEach(static disk => disk.Hang());
+        var hanging = HangDisksOf(cluster.Nodes.Remove(leader));
         await writer.Send(new { action = "set", key = "k", value = 2 });
         await Eventually.Until("both followers are behind", () => BothAre(static behind => behind > 0));
         await AllRead(1);
@@ -90,9 +89,8 @@ public sealed class HangingDiskTests(ITestOutputHelper output)
     {
         var leader = await cluster.WaitForLeader();
         await using var writer = await TestClient.Open(leader, Sheet, Password);
-        var hanging = cluster.Nodes.Remove(leader).Select(node => _disks[node.DataDirectory]).ToList();
 
-        hanging.ForEach(static disk => disk.Hang());
+        var hanging = HangDisksOf(cluster.Nodes.Remove(leader));
 
         Assert.False((await writer.Set("k", "unsure")).Succeeded());
         hanging.ForEach(static disk => disk.GoOn());
@@ -104,15 +102,21 @@ public sealed class HangingDiskTests(ITestOutputHelper output)
     {
         var leader = await cluster.WaitForLeader();
         await using var writer = await TestClient.Open(leader, Sheet, Password);
-        var hanging = cluster.Nodes.Remove(leader).Select(node => _disks[node.DataDirectory]).ToList();
 
-        hanging.ForEach(static disk => disk.Hang());
+        var hanging = HangDisksOf(cluster.Nodes.Remove(leader));
         await writer.Send(new { action = "set", key = "k", value = "unsure" });
 
         Assert.True(await writer.Ended(2 * Patience));
         Assert.Equal(0, (await leader.Metrics())["advocache_ready"]);
         hanging.ForEach(static disk => disk.GoOn());
     });
+
+    private List<HangingDisk> HangDisksOf(IEnumerable<NodeProcess> nodes)
+    {
+        var disks = nodes.Select(node => _disks[node.DataDirectory]).ToList();
+        disks.ForEach(static disk => disk.Hang());
+        return disks;
+    }
 
     private async Task OnDisks(Func<TestCluster, Task> play)
     {
