@@ -100,7 +100,12 @@ public sealed partial class AdvoCacheClient
     private async Task NoteAsync(HeldLock held)
     {
         _held[held] = true;
-        held.Lost.Register(() => _held.TryRemove(held, out _));
+        held.Lost.Register(() =>
+        {
+            _held.TryRemove(held, out _);
+            // Its owner may never dispose one that is left to run out.
+            _ = held.ReleaseAsync();
+        });
         if (!_closing.IsCancellationRequested)
             return;
         await held.DisposeAsync().ConfigureAwait(false);

@@ -153,6 +153,16 @@ public sealed class LockTests(SingleNodeFixture fixture) : ClientTest, IClassFix
     }
 
     [Fact]
+    public async Task A_lock_that_is_left_to_run_out_gives_its_connection_back()
+    {
+        await using var client = await Connect(fixture.Node, NewSheet());
+
+        Assert.NotNull(await client.LockAsync("once a second", new() { TimeToLive = TimeSpan.FromSeconds(1), AutoRenew = false }));
+
+        await Eventually.Until("only the client is connected", async () => await fixture.Node.Status() is { Sessions: 1 });
+    }
+
+    [Fact]
     public async Task A_long_wait_is_for_holders_and_not_for_a_cluster_that_is_away()
     {
         var options = OptionsFor([fixture.Node], NewSheet()) with { Nodes = [new($"ws://127.0.0.1:{FreePorts.Take()}/ws")], RequestTimeout = TimeSpan.FromMilliseconds(300) };
