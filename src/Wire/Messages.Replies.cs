@@ -100,6 +100,7 @@ public static partial class Messages
         AddInteger(ref json, ",\"ttl_ms\":"u8, reply.TtlMs);
         AddInteger(ref json, ",\"token\":"u8, reply.Token);
         if (reply.Maybe) json.Raw(",\"maybe\":true"u8);
+        AddText(ref json, ",\"session\":"u8, reply.Session);
     }
 
     private static void WriteCluster(ref JsonSink json, scoped in ReplyFields reply)

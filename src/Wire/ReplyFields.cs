@@ -39,6 +39,9 @@ public ref struct ReplyFields
     /// <summary>The change that failed may still take effect.</summary>
     public bool Maybe;
 
+    /// <summary>The name of the session that an open has begun.</summary>
+    public ReadOnlySpan<byte> Session;
+
     /// <summary>Whether to write <see cref="Node"/>, <see cref="Leader"/> (empty: null, unknown) and <see cref="Nodes"/>, the client URLs.</summary>
     public bool HasCluster;
     public ReadOnlySpan<byte> Node;

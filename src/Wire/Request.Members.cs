@@ -58,6 +58,7 @@ public sealed partial class Request
             case RequestField.WaitMs: WaitMs = ReadInteger(json, "wait_ms must be an integer"); break;
             case RequestField.Since: Since = ReadInteger(json, "since must be an integer"); break;
             case RequestField.Epoch: Epoch = ReadText(json, "epoch must be a string"); break;
+            case RequestField.Replaces: Replaces = ReadText(json, "replaces must be a string"); break;
             case RequestField.Consistency: ReadConsistency(json); break;
             case RequestField.Keys: ReadTouchKeys(json); break;
             case RequestField.IfToken: IfToken = ReadInteger(json, "if_token must be an integer"); break;

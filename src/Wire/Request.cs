@@ -61,6 +61,9 @@ public sealed partial class Request
     public long? Since { get; private set; }
     public ReadOnlyMemory<byte> Epoch { get; private set; }
 
+    /// <summary>The session that who opens a sheet has given up; empty: none.</summary>
+    public ReadOnlyMemory<byte> Replaces { get; private set; }
+
     /// <summary>Whether who opens a sheet wants to hear its content and every change.</summary>
     public bool Subscribe { get; private set; } = true;
 
@@ -113,7 +116,7 @@ public sealed partial class Request
         _wrongType = false;
         Action = RequestAction.None;
         ActionText = Sheet = Password = Key = Prefix = Suffix = InstanceId = StartedAt = default;
-        Value = Id = Token = Epoch = FenceKey = default;
+        Value = Id = Token = Epoch = Replaces = FenceKey = default;
         TtlSeconds = LockTtlSeconds = FenceToken = WaitMs = 0;
         By = 1;
         Jitter = HasFence = Stale = Linger = WithTtl = false;

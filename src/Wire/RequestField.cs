@@ -32,4 +32,5 @@ internal enum RequestField : byte
     IfToken,
     By,
     WithTtl,
+    Replaces,
 }

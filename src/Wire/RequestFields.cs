@@ -49,6 +49,7 @@ internal static class RequestFields
         8 when name.SequenceEqual("with_ttl"u8) => RequestField.WithTtl,
         8 when name.SequenceEqual("password"u8) => RequestField.Password,
         8 when name.SequenceEqual("lock_ttl"u8) => RequestField.LockTtl,
+        8 when name.SequenceEqual("replaces"u8) => RequestField.Replaces,
         9 when name.SequenceEqual("subscribe"u8) => RequestField.Subscribe,
         10 when name.SequenceEqual("if_version"u8) => RequestField.IfVersion,
         10 when name.SequenceEqual("started_at"u8) => RequestField.StartedAt,

@@ -81,6 +81,7 @@ public class AddedFieldsTests
     [InlineData("by", "0.5", "by must be an integer")]
     [InlineData("with_ttl", "1", "with_ttl must be true or false")]
     [InlineData("since", "[7]", "since must be an integer")]
+    [InlineData("replaces", "7", "replaces must be a string")]
     [InlineData("epoch", "7", "epoch must be a string")]
     [InlineData("consistency", "\"STALE\"", "consistency must be \"linearizable\" or \"stale\"")]
     [InlineData("consistency", "\"\"", "consistency must be \"linearizable\" or \"stale\"")]

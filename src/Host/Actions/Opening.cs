@@ -31,6 +31,8 @@ internal static class Opening
             connection.Refuse(ErrorCode.BadRequest, "password longer than 1024 bytes"u8);
         else if (request.Sheet.Length > MaxNameBytes)
             connection.Refuse(ErrorCode.BadRequest, "sheet name longer than 2048 bytes"u8);
+        else if (!request.Replaces.IsEmpty && SessionName.Parse(request.Replaces.Span) is null)
+            connection.Refuse(ErrorCode.BadRequest, "replaces must be the session of an earlier open"u8);
         else
             await OpenAsync(connection, request, request.Sheet.ToArray(), Encoding.UTF8.GetString(request.Password.Span));
     }
@@ -77,10 +79,7 @@ internal static class Opening
 
             connection.ProposedSession = services.NewSession();
             var pending = new PendingOpen(connection, name, request);
-            var isTaken = request.Create
-                ? node.TrySubmit(new OpenSheet(name, hash, services.Settings.CacheCapacity), connection.ProposedSession, pending)
-                : node.TrySubmit(new OpenExistingSheet(name, hash), connection.ProposedSession, pending);
-            var outcome = isTaken ? await pending.Outcome : null;
+            var outcome = TrySubmit(connection, request, new(name, hash, services.Settings.CacheCapacity), pending) ? await pending.Outcome : null;
             if (outcome is { Succeeded: true })
                 return;
             if (outcome is { Refusal: Refusal.SheetNotFound })
@@ -98,6 +97,14 @@ internal static class Opening
             hash = other.PasswordHash;
         }
         RefuseForNow(connection, request, maybe: false);
+    }
+
+    private static bool TrySubmit(ClientConnection connection, Request request, OpenSheet open, PendingOpen pending)
+    {
+        var (node, session) = (connection.Node, connection.ProposedSession);
+        if (SessionName.Parse(request.Replaces.Span) is { } replaced)
+            return node.TrySubmit(new ReopenSheet(open, request.Create, replaced), session, pending);
+        return request.Create ? node.TrySubmit(open, session, pending) : node.TrySubmit(new OpenExistingSheet(open.Name, open.PasswordHash), session, pending);
     }
 
     private static void RefuseMissing(ClientConnection connection) => connection.Refuse(ErrorCode.NotFound, "sheet not found"u8);
@@ -149,6 +156,7 @@ internal static class Opening
                     Id = _id,
                     // Who comes back counts by the message that follows: until it has come, the client has heard no more than before.
                     Index = _from is null ? reply.Index.Value : 0,
+                    Session = SessionName.Of(connection.ProposedSession),
                     HasCluster = true,
                     Node = services.SelfUrl,
                     Leader = services.LeaderUrl(),

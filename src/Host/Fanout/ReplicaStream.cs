@@ -1,6 +1,4 @@
 using System.Buffers;
-using System.Globalization;
-using System.Text;
 using AdvoCache.Core;
 using AdvoCache.Host.Connections;
 using AdvoCache.Log;
@@ -82,7 +80,7 @@ internal sealed class ReplicaStream(TimeProvider time, ClusterClock clock)
                 Messages.WriteReplicaDeletePrefix(message, sheet, default, index);
                 return true;
             case EventKind.LockTaken when happened.Lock is { } held:
-                Messages.WriteReplicaLock(message, sheet, held.Key, Owner(held), WallTimeOf(held), held.Token.Value, index);
+                Messages.WriteReplicaLock(message, sheet, held.Key, SessionName.Of(held.Owner.Id), WallTimeOf(held), held.Token.Value, index);
                 return true;
             case EventKind.LockFreed when happened.Lock is { } freed:
                 Messages.WriteReplicaUnlock(message, sheet, freed.Key, index);
@@ -91,9 +89,6 @@ internal sealed class ReplicaStream(TimeProvider time, ClusterClock clock)
                 return false;
         }
     }
-
-    private static byte[] Owner(HeldLock held)
-        => Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{held.Owner.Id.Node.Value:x16}-{held.Owner.Id.Number}"));
 
     /// <summary>The stream speaks of wall time; the lock's own end is in cluster time.</summary>
     private DateTimeOffset WallTimeOf(HeldLock held)

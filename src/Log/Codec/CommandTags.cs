@@ -35,6 +35,7 @@ public static class CommandTags
         new Row<SuspectNode>(23),
         new Row<MakeRoom>(24),
         new Row<TouchKeys>(25, isShort: true),
+        new Row<ReopenSheet>(26),
     ];
 
     private static readonly Row?[] ByTag = Index();

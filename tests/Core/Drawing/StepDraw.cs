@@ -34,7 +34,8 @@ internal sealed class StepDraw
         Maker(6, static draw => draw.AnyRefresh()),
         Maker(12, static draw => new Touch(draw.Touches())),
         Maker(6, static draw => new TouchKeys(draw.TouchedKeys())),
-        Maker(12, static draw => new OpenSheet(draw.Pick(Sheets).Utf8(), draw.OneIn(20) ? "other"u8.ToArray() : "hash"u8.ToArray(), draw._random.Next(1, 9))),
+        Maker(12, static draw => draw.AnyOpen()),
+        Maker(6, static draw => new ReopenSheet(draw.AnyOpen(), draw.OneIn(2), draw.AnySession())),
         Maker(4, static draw => new OpenExistingSheet(draw.Pick(Sheets).Utf8(), draw.OneIn(20) ? "other"u8.ToArray() : "hash"u8.ToArray())),
         Maker(2, static draw => new CloseSession(draw.LingerMs())),
         Maker(3, static draw => new Evict(draw.SomeTime())),
@@ -112,12 +113,19 @@ internal sealed class StepDraw
             < 12 => 0,
             _ => _random.Next(5),
         });
-        _by = default;
-        for (var tries = 0; tries < 4 && !_store.TryFindSession(_by, out _); tries++)
-            _by = new(AnyRun(), (ulong)_random.Next(1, SessionsANode + 1));
-        if (OneIn(50))
-            _by = default;
+        _by = AnySession();
     }
+
+    /// <summary>Mostly one that is open.</summary>
+    private SessionId AnySession()
+    {
+        var session = SessionId.None;
+        for (var tries = 0; tries < 4 && !_store.TryFindSession(session, out _); tries++)
+            session = new(AnyRun(), (ulong)_random.Next(1, SessionsANode + 1));
+        return OneIn(50) ? default : session;
+    }
+
+    private OpenSheet AnyOpen() => new(Pick(Sheets).Utf8(), OneIn(20) ? "other"u8.ToArray() : "hash"u8.ToArray(), _random.Next(1, 9));
 
     private JoinNode AnyJoin()
     {

@@ -36,6 +36,7 @@ public sealed class CommandTagTests
         [typeof(SuspectNode)] = 23,
         [typeof(MakeRoom)] = 24,
         [typeof(TouchKeys)] = 25,
+        [typeof(ReopenSheet)] = 26,
     };
 
     private static IEnumerable<Type> AllCommands
