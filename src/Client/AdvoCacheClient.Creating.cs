@@ -64,14 +64,14 @@ public sealed partial class AdvoCacheClient
     {
         while (true)
         {
-            var mine = new Creation(creation => CreateUnderLockAsync(creation, key, factory, type, options, token));
+            var mine = new Creation(creation => CreateUnderLockAsync(creation, key, factory, type, options, token)) { Patience = AdvoCacheClientOptions.Bounded(options.WaitForOthers) };
             var creating = _creating.GetOrAdd(key, mine);
             if (creating == mine)
                 return await CreateFirstAsync<T>(key, mine, token).ConfigureAwait(false);
             var isOutdated = creating.HasAppeared;
             try
             {
-                if (!await ComesInTimeAsync(key, creating.Making, options.WaitForOthers, token).ConfigureAwait(false))
+                if (!await ComesInTimeAsync(key, creating, mine.Patience, token).ConfigureAwait(false))
                     return await MakeAsync(key, replaced: 0, factory, type, options, held: null, token).ConfigureAwait(false);
             }
             catch (OperationCanceledException) when (!token.IsCancellationRequested)
@@ -103,13 +103,16 @@ public sealed partial class AdvoCacheClient
     }
 
     /// <summary>Waits for another caller of this process, or anybody's value. False: it takes longer than this one is ready to wait.</summary>
-    private async Task<bool> ComesInTimeAsync(string key, Task other, TimeSpan limit, CancellationToken token)
+    private async Task<bool> ComesInTimeAsync(string key, Creation other, TimeSpan limit, CancellationToken token)
     {
         using var value = _watch.WaitFor(key);
-        var waiting = Task.WhenAny(other, value.Appears);
+        var waiting = Task.WhenAny(other.Making, value.Appears);
+        // Its factory has the whole time. Otherwise all who came together would give up just when it begins.
+        if (other.Patience <= limit)
+            await Task.WhenAny(waiting, other.Turn).WaitAsync(token).ConfigureAwait(false);
         try
         {
-            var first = await waiting.WaitAsync(AdvoCacheClientOptions.Bounded(limit), _options.Time, token).ConfigureAwait(false);
+            var first = await waiting.WaitAsync(limit, _options.Time, token).ConfigureAwait(false);
             await first.ConfigureAwait(false);
             return true;
         }
@@ -129,6 +132,7 @@ public sealed partial class AdvoCacheClient
         if (isThere)
             return early;
         var held = await LockUnlessAsync(watched.Appears, key, options, token).ConfigureAwait(false);
+        creation.TakeTurn();
         try
         {
             return TryGet(key, type, out var value) ? value : await ReadOrMakeAsync(key, factory, type, options, held, token).ConfigureAwait(false);
@@ -204,6 +208,7 @@ public sealed partial class AdvoCacheClient
         var value = await factory(token).ConfigureAwait(false);
         if (State != ConnectionState.Connected)
             return value;
+        options = options.WithOneJitter();
         var set = new SetOptions { TimeToLive = options.TimeToLive + options.StaleFor, Jitter = options.Jitter, Fence = held?.Fence, IfVersion = replaced, ShowAtOnce = false };
         try
         {

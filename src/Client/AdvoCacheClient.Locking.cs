@@ -85,7 +85,7 @@ public sealed partial class AdvoCacheClient
             throw new AdvoCacheException(ErrorCode.Unavailable, $"{MaxOpeningLocks} connections for locks are being opened already, and none gets through.");
         try
         {
-            return (await Handshake.OpenAsync(NodeForLocks(attempt), _options, from: null, token).ConfigureAwait(false)).Socket;
+            return (await Handshake.OpenAsync(NodeForLocks(attempt), _options, from: null, replaces: null, token).ConfigureAwait(false)).Socket;
         }
         finally
         {

@@ -184,7 +184,7 @@ public sealed partial class AdvoCacheClient : IAsyncDisposable, IDisposable
         }
     }
 
-    private void TellTouched(IReadOnlyList<string> keys)
+    private void TellTouched(IReadOnlyCollection<string> keys)
     {
         try
         {

@@ -4,14 +4,23 @@ namespace AdvoCache.Client.Creating;
 internal sealed class Creation
 {
     private readonly Lazy<Task> _making;
+    private readonly TaskCompletionSource _turn = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Task? _appears;
 
     internal Creation(Func<Creation, Task> make) => _making = new(() => make(this));
 
     internal Task Making => _making.Value;
 
+    /// <summary>How long it waits for the cluster and for makers in other processes.</summary>
+    internal TimeSpan Patience { get; init; }
+
+    /// <summary>Completes when that wait is over.</summary>
+    internal Task Turn => _turn.Task;
+
     /// <summary>The local copy has had the key meanwhile. Who misses it after that comes behind its deletion, and must not take what was made.</summary>
     internal bool HasAppeared => _appears is { IsCompleted: true };
+
+    internal void TakeTurn() => _turn.SetResult();
 
     internal void AppearsWith(Task appears) => _appears = appears;
 }

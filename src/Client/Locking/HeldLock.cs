@@ -27,8 +27,8 @@ public sealed class HeldLock : IAsyncDisposable
     /// <summary>Cancelled when the lock is lost: the connection broke, it could not be renewed, its time is over, or it is being freed.</summary>
     public CancellationToken Lost => _session.Lost;
 
-    /// <summary>Whether it is held, as far as this process knows.</summary>
-    public bool IsHeld => !_session.Lost.IsCancellationRequested;
+    /// <summary>Whether it is held, as far as this process knows. It asks the clock too: <see cref="Lost"/> comes late when the thread pool is starved.</summary>
+    public bool IsHeld => _session.IsHeld;
 
     /// <summary>Frees the lock. True: the cluster confirms that it was held until now. False: it was lost before, perhaps unheard of here, or no node answered.</summary>
     public Task<bool> ReleaseAsync() => _session.ReleaseAsync();

@@ -9,7 +9,7 @@ namespace AdvoCache.Client.Locking;
 
 /// <summary>
 /// A connection for one lock: a waiting lock holds up everything behind it, and a lock lives no longer than its connection.
-/// Invariant: <see cref="Lost"/> is cancelled no later than the cluster may give the lock to somebody else, by this machine's clock.
+/// Invariant: <see cref="IsHeld"/> is false no later than the cluster may give the lock to somebody else, by this machine's clock.
 /// </summary>
 internal sealed class LockSession : IAsyncDisposable
 {
@@ -27,7 +27,12 @@ internal sealed class LockSession : IAsyncDisposable
     private readonly CancellationTokenSource _ending = new();
     private readonly Task _receiving;
     private Task _renewing = Task.CompletedTask;
-    private bool _isHeld;
+
+    /// <summary>Zero while it has no lock.</summary>
+    private TimeSpan _lasts;
+
+    /// <summary>When the lock, or its last renewal, was asked for.</summary>
+    private long _since;
     private int _isDisposed;
 
     private LockSession(SheetSocket socket, AdvoCacheClientOptions options, ILogger logger, string name)
@@ -41,6 +46,10 @@ internal sealed class LockSession : IAsyncDisposable
     }
 
     internal CancellationToken Lost { get; }
+
+    internal bool IsHeld => !Lost.IsCancellationRequested && Left > TimeSpan.Zero;
+
+    private TimeSpan Left => _lasts - _options.Time.GetElapsedTime(Volatile.Read(ref _since));
 
     /// <summary>Takes the lock on a connection that has the sheet open, and becomes its owner; null: others held it all the time.</summary>
     /// <exception cref="AdvoCacheException">The node refuses for another reason, or cannot.</exception>
@@ -88,7 +97,7 @@ internal sealed class LockSession : IAsyncDisposable
         await _ending.CancelAsync().ConfigureAwait(false);
         // Whoever hears that the lock is lost may be who disposes it; he is not waited for longer.
         await _renewing.WaitAsync(UnlockTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        var isHeld = _isHeld && !Lost.IsCancellationRequested;
+        var isHeld = IsHeld;
         // Before the unlock: the next owner may have it long before the answer is here.
         var losing = LoseAsync(null);
         try
@@ -109,28 +118,28 @@ internal sealed class LockSession : IAsyncDisposable
 
     private void Hold(LockOptions how, long fencing, long since)
     {
-        _isHeld = true;
-        var lasts = TimeSpan.FromSeconds(Math.Max(1, Math.Ceiling(AdvoCacheClientOptions.Bounded(how.TimeToLive).TotalSeconds)));
-        _renewing = Task.Run(() => how.AutoRenew ? RenewAsync(how, fencing, lasts, since) : RunOutAsync(lasts, since));
+        _since = since;
+        _lasts = TimeSpan.FromSeconds(Math.Max(1, Math.Ceiling(AdvoCacheClientOptions.Bounded(how.TimeToLive).TotalSeconds)));
+        _renewing = Task.Run(() => how.AutoRenew ? RenewAsync(how, fencing) : RunOutAsync());
     }
 
-    private async Task RunOutAsync(TimeSpan lasts, long since)
+    private async Task RunOutAsync()
     {
-        var left = lasts - _options.Time.GetElapsedTime(since);
+        var left = Left;
         if (left > TimeSpan.Zero)
             await Task.Delay(left, _options.Time, _ending.Token).ConfigureAwait(false);
         await LoseAsync("its time is over").ConfigureAwait(false);
     }
 
-    private async Task RenewAsync(LockOptions how, long fencing, TimeSpan lasts, long since)
+    private async Task RenewAsync(LockOptions how, long fencing)
     {
         while (!_ending.IsCancellationRequested)
         {
             // Who was refused late has less left than a third.
-            var pause = Math.Clamp((lasts - _options.Time.GetElapsedTime(since)).Ticks, 0, lasts.Ticks / 3);
+            var pause = Math.Clamp(Left.Ticks, 0, _lasts.Ticks / 3);
             await Task.Delay(TimeSpan.FromTicks(pause), _options.Time, _ending.Token).ConfigureAwait(false);
             var asked = _options.Time.GetTimestamp();
-            var left = lasts - _options.Time.GetElapsedTime(since);
+            var left = Left;
             try
             {
                 // Its answer is not called off: whoever releases the lock would take it for his own.
@@ -138,7 +147,7 @@ internal sealed class LockSession : IAsyncDisposable
                     : await AskAsync(RequestWriter.RefreshLock(_name, how.TimeToLive, fencing), left, CancellationToken.None).ConfigureAwait(false);
                 if (reply.Refusal is null)
                 {
-                    since = asked;
+                    Volatile.Write(ref _since, asked);
                     continue;
                 }
                 if (reply.Refusal.Code == ErrorCode.Unavailable && left > TimeSpan.Zero)

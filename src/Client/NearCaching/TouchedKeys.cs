@@ -9,7 +9,7 @@ internal sealed class TouchedKeys
     internal const int MaxLength = 64 * 1024;
 
     private readonly Lock _gate = new();
-    private List<string> _keys = [];
+    private HashSet<string> _keys = [];
     private int _length;
     private int _period = 1;
 
@@ -21,7 +21,7 @@ internal sealed class TouchedKeys
     }
 
     /// <summary>What was read; from now on it counts anew.</summary>
-    internal IReadOnlyList<string> Take()
+    internal IReadOnlyCollection<string> Take()
     {
         lock (_gate)
         {
@@ -37,10 +37,8 @@ internal sealed class TouchedKeys
     {
         lock (_gate)
         {
-            if (_keys.Count >= MaxKeys || _length + key.Length > MaxLength)
-                return;
-            _keys.Add(key);
-            _length += key.Length;
+            if (_keys.Count < MaxKeys && _length + key.Length <= MaxLength && _keys.Add(key))
+                _length += key.Length;
         }
     }
 }

@@ -9,13 +9,13 @@ internal static class Handshake
 {
     /// <summary>A connection that has the sheet open. If it is to hear of the sheet, the content, or what was missed, is the next to be received.</summary>
     /// <exception cref="AdvoCacheException">The node refuses, or as <see cref="ErrorCode.Unavailable"/>: it cannot be used. The message names it then, and says why.</exception>
-    internal static async Task<(SheetSocket Socket, OpenedAt At)> OpenAsync(Uri node, AdvoCacheClientOptions options, ResumePoint? from, CancellationToken token)
+    internal static async Task<(SheetSocket Socket, OpenedAt At)> OpenAsync(Uri node, AdvoCacheClientOptions options, ResumePoint? from, string? replaces, CancellationToken token)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
         limit.CancelAfter(options.ConnectTimeout);
         try
         {
-            return await OpenAsync(node, options, from, limit).ConfigureAwait(false);
+            return await OpenAsync(node, options, RequestWriter.Open(options, from, replaces), limit).ConfigureAwait(false);
         }
         catch (Exception failure) when (!token.IsCancellationRequested && (failure is WebSocketException or OperationCanceledException or IOException or HttpRequestException or JsonException
             or AdvoCacheException { Code: ErrorCode.Unavailable or ErrorCode.RateLimited }))
@@ -26,12 +26,12 @@ internal static class Handshake
         }
     }
 
-    private static async Task<(SheetSocket Socket, OpenedAt At)> OpenAsync(Uri node, AdvoCacheClientOptions options, ResumePoint? from, CancellationTokenSource limit)
+    private static async Task<(SheetSocket Socket, OpenedAt At)> OpenAsync(Uri node, AdvoCacheClientOptions options, byte[] open, CancellationTokenSource limit)
     {
         var socket = await SheetSocket.ConnectAsync(node, options.KeepAliveTimeout, limit.Token).ConfigureAwait(false);
         try
         {
-            await socket.SendAsync(RequestWriter.Open(options, from), limit.Token).ConfigureAwait(false);
+            await socket.SendAsync(open, limit.Token).ConfigureAwait(false);
             return (socket, ReadReply((await socket.ReceiveAsync(limit.Token).ConfigureAwait(false)).Span));
         }
         catch
@@ -46,9 +46,9 @@ internal static class Handshake
         if (message.IsEmpty)
             throw new AdvoCacheException(ErrorCode.Unavailable, "The node closed the connection.");
         var reply = ServerMessage.Read(message);
-        return reply.Success ? new(reply.Node, reply.Leader, reply.Nodes) : throw reply.ToException();
+        return reply.Success ? new(reply.Node, reply.Leader, reply.Nodes, reply.Session) : throw reply.ToException();
     }
 }
 
-/// <summary>What a node says of itself and the others when it opens a sheet.</summary>
-internal sealed record OpenedAt(string? Node, string? Leader, IReadOnlyList<string> Nodes);
+/// <summary>What a node says of itself, the others and the new session when it opens a sheet.</summary>
+internal sealed record OpenedAt(string? Node, string? Leader, IReadOnlyList<string> Nodes, string? Session);

@@ -8,7 +8,7 @@ namespace AdvoCache.Client.Sessions;
 
 /// <summary>
 /// Keeps a connection to some node as long as the client lives: opens the sheet, follows it from where it stopped, sends what waits.
-/// Invariant: messages are taken by one loop, in their order.
+/// Invariant: messages are taken by one loop, in their order. Each connection replaces the last one that anything was sent on, so nothing of that comes late.
 /// </summary>
 internal sealed class SheetSession(AdvoCacheClientOptions options, NearCache cache, RequestQueue requests, ClientMetrics metrics, ILogger logger)
 {
@@ -70,7 +70,7 @@ internal sealed class SheetSession(AdvoCacheClientOptions options, NearCache cac
             try
             {
                 var node = _nodes.Next();
-                var (socket, at) = await Handshake.OpenAsync(node, options, options.LocalCopy ? Heard : null, token).ConfigureAwait(false);
+                var (socket, at) = await Handshake.OpenAsync(node, options, options.LocalCopy ? Heard : null, replaces: At?.Session, token).ConfigureAwait(false);
                 await using (socket.ConfigureAwait(false))
                 {
                     _nodes.Learn(at.Nodes);

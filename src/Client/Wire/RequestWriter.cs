@@ -12,13 +12,16 @@ internal static class RequestWriter
 
     /// <param name="options">Name the sheet.</param>
     /// <param name="from">Where to begin to hear of it; null: nothing is heard but answers.</param>
-    internal static byte[] Open(AdvoCacheClientOptions options, ResumePoint? from) => Write("open", json =>
+    /// <param name="replaces">The session that is to end with that; null: none.</param>
+    internal static byte[] Open(AdvoCacheClientOptions options, ResumePoint? from, string? replaces) => Write("open", json =>
     {
         json.WriteString("sheet", options.Sheet);
         json.WriteString("password", options.Password);
         json.WriteBoolean("linger", true); // or a proxy that goes away would say goodbye for this client
         if (!options.CreateSheet)
             json.WriteBoolean("create", false);
+        if (replaces is not null)
+            json.WriteString("replaces", replaces);
         if (from is not { } point)
         {
             json.WriteBoolean("subscribe", false);

@@ -57,6 +57,8 @@ internal readonly ref struct ServerMessage
 
     internal string? Epoch { get; private init; }
 
+    internal string? Session { get; private init; }
+
     internal string? Leader { get; private init; }
 
     internal string? Node { get; private init; }
@@ -84,7 +86,7 @@ internal readonly ref struct ServerMessage
             throw new JsonException("The server sent no object.");
         var kind = MessageKind.Reply;
         bool success = false, all = false, maybe = false;
-        string? key = null, prefix = null, suffix = null, code = null, error = null, epoch = null, leader = null, node = null;
+        string? key = null, prefix = null, suffix = null, code = null, error = null, epoch = null, session = null, leader = null, node = null;
         List<string>? nodes = null;
         long index = 0, version = 0, token = 0, deleted = 0, ttlMs = 0;
         var value = default(ReadOnlySpan<byte>);
@@ -110,6 +112,7 @@ internal readonly ref struct ServerMessage
                 case Field.Code: code = reader.GetString(); break;
                 case Field.Error: error = reader.GetString(); break;
                 case Field.Epoch: epoch = reader.GetString(); break;
+                case Field.Session: session = reader.GetString(); break;
                 case Field.Leader: leader = reader.GetString(); break;
                 case Field.Node: node = reader.GetString(); break;
                 case Field.Nodes: nodes = ReadTexts(ref reader); break;
@@ -134,6 +137,7 @@ internal readonly ref struct ServerMessage
             Code = code,
             Error = error,
             Epoch = epoch,
+            Session = session,
             Leader = leader,
             Node = node,
             Nodes = nodes ?? (IReadOnlyList<string>)[],
@@ -190,6 +194,7 @@ internal readonly ref struct ServerMessage
         [.. var name] when name.SequenceEqual("leader"u8) => Field.Leader,
         [.. var name] when name.SequenceEqual("node"u8) => Field.Node,
         [.. var name] when name.SequenceEqual("nodes"u8) => Field.Nodes,
+        [.. var name] when name.SequenceEqual("session"u8) => Field.Session,
         _ => Field.Unknown,
     };
 
@@ -231,6 +236,7 @@ internal readonly ref struct ServerMessage
         Code,
         Error,
         Epoch,
+        Session,
         Leader,
         Node,
         Nodes,

@@ -27,6 +27,41 @@ public sealed class GetOrCreateTests(SingleNodeFixture fixture) : ClientTest, IC
             await client.DisposeAsync();
     }
 
+    [Fact]
+    public async Task Callers_that_have_waited_for_the_cluster_in_vain_share_one_value()
+    {
+        await using var client = AdvoCacheClient.Start(OptionsFor([], NewSheet()) with { Nodes = [new($"ws://127.0.0.1:{FreePorts.Take()}/ws")] });
+        var made = 0;
+
+        await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => client.GetOrCreateAsync("k", MakeSlowly, new() { WaitForOthers = TimeSpan.FromSeconds(3) })));
+
+        Assert.Equal(1, made);
+
+        async Task<int> MakeSlowly(CancellationToken token)
+        {
+            await Task.Delay(100, token);
+            return Interlocked.Increment(ref made);
+        }
+    }
+
+    [Fact]
+    public async Task Jitter_leaves_every_value_its_time_as_a_stale_one()
+    {
+        await using var client = await Connect(fixture.Node, NewSheet());
+        var how = new CreateOptions { TimeToLive = TimeSpan.FromDays(1), StaleFor = TimeSpan.FromMinutes(10) };
+        var lives = new HashSet<int>();
+        for (var key = 0; key < 10; key++)
+        {
+            await client.GetOrCreateAsync($"{key}", static _ => Task.FromResult(1), how);
+            var (value, mark) = (await MinutesOf($"{key}"), await MinutesOf($"{key}\0fresh"));
+            Assert.InRange(value - mark, 9, 11);
+            lives.Add((int)mark);
+        }
+        Assert.True(lives.Count > 2);
+
+        async Task<double> MinutesOf(string key) => (await client.FetchAsync(key))?.TimeToLive.TotalMinutes ?? 0;
+    }
+
     /// <summary>Its maker is mostly still freeing the lock then.</summary>
     [Fact]
     public async Task What_was_deleted_right_after_it_was_made_is_made_anew()

@@ -44,7 +44,20 @@ public sealed class LockRenewalTests : IAsyncDisposable
         Assert.True(held.IsHeld);
 
         time.Advance(TimeSpan.FromSeconds(2));
-        await Eventually.Until("the lock is lost", () => !held.IsHeld);
+        await Eventually.Until("the lock is lost", () => held.Lost.IsCancellationRequested);
+    }
+
+    [Fact]
+    public async Task A_lock_is_not_held_beyond_its_time_although_no_thread_was_free_to_notice()
+    {
+        var time = new WatchedTime();
+        await using var client = await AdvoCacheClient.ConnectAsync(new() { Nodes = [_address], Sheet = "s", Password = "p", LocalCopy = false, Time = time });
+        await using var held = await client.LockAsync("job", new() { TimeToLive = TimeSpan.FromSeconds(21) });
+        await Eventually.Until("the renewal is planned", () => time.HasTimer(TimeSpan.FromSeconds(7)));
+
+        time.Unnoticed = TimeSpan.FromSeconds(21);
+
+        Assert.False(held?.IsHeld);
     }
 
     public async ValueTask DisposeAsync()
@@ -99,6 +112,11 @@ public sealed class LockRenewalTests : IAsyncDisposable
                     return _timers.Count;
             }
         }
+
+        /// <summary>Time that has passed without any timer's noticing.</summary>
+        internal TimeSpan Unnoticed { get; set; }
+
+        public override long GetTimestamp() => base.GetTimestamp() + Unnoticed.Ticks;
 
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
         {

@@ -20,6 +20,15 @@ public sealed class TouchedKeysTests
     }
 
     [Fact]
+    public void A_key_that_changes_all_the_time_leaves_room_for_others()
+    {
+        for (var change = 0; change < TouchedKeys.MaxLength; change++)
+            _touched.Note("hot", new("1"u8.ToArray()));
+        _touched.Note("calm", new("1"u8.ToArray()));
+        Assert.Equal(["hot", "calm"], _touched.Take());
+    }
+
+    [Fact]
     public void Of_too_many_keys_the_first_are_told()
     {
         for (var number = 0; number <= TouchedKeys.MaxKeys; number++)

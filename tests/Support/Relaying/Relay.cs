@@ -48,6 +48,13 @@ public sealed class Relay : IAsyncDisposable
             _connections.ForEach(static connection => connection.HoldUp());
     }
 
+    /// <summary>Breaks the connections that there are, for their clients only: the server does not learn of it.</summary>
+    public void CutClients()
+    {
+        lock (_gate)
+            _connections.ForEach(static connection => connection.CutClient());
+    }
+
     public void LetGo()
     {
         lock (_gate)

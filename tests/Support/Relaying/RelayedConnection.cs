@@ -8,6 +8,7 @@ internal sealed class RelayedConnection(TcpClient client, TcpClient server) : ID
     private const int BufferBytes = 64 * 1024;
 
     private volatile TaskCompletionSource? _heldUp;
+    private volatile bool _keepsServer;
 
     public void Dispose()
     {
@@ -23,6 +24,12 @@ internal sealed class RelayedConnection(TcpClient client, TcpClient server) : ID
     }
 
     internal void HoldUp() => _heldUp = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    internal void CutClient()
+    {
+        _keepsServer = true;
+        client.Dispose();
+    }
 
     internal void LetGo()
     {
@@ -47,6 +54,7 @@ internal sealed class RelayedConnection(TcpClient client, TcpClient server) : ID
         {
             // Cut, or closed by the other end.
         }
-        Dispose();
+        if (!_keepsServer)
+            Dispose();
     }
 }
