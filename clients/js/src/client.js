@@ -218,7 +218,7 @@ export class AdvoCache extends LocalReads {
         this.#notifier.off(event, listener);
     }
 
-    /** Frees the locks, lets what is under way be answered and says goodbye to the cluster. What is not answered by then fails. */
+    /** Lets what is under way be answered, frees the locks and says goodbye to the cluster. What is not answered by then fails. */
     close() {
         return this.#closing ??= this.#close();
     }
@@ -229,9 +229,11 @@ export class AdvoCache extends LocalReads {
 
     async #close() {
         this.#creations.close();
-        await this.#locks.close();
+        this.#locks.close();
         if (this.state === 'connected' && this.#requests.length > 0)
             await this.#lastAnswers();
+        // Only now: those writes may have their fences.
+        await this.#locks.releaseAll();
         this.#session.close();
         await this.#running;
     }

@@ -14,6 +14,7 @@ const FRESH_MARK = '\u0000fresh';
 const ANSWER_MS = 2_000;
 /** For the lock of a stale value that another makes anew: each question is a connection of its own. */
 const ASK_AGAIN_MS = 1_000;
+const MAX_JITTER = 0.2;
 
 /** Values that are made when they are missing or stale: by one caller in the whole cluster. */
 export class Creations {
@@ -170,13 +171,14 @@ export class Creations {
      * What the factory makes, as everybody reads it: after its way through JSON. It takes the place of the version `replaced` only, 0 for
      * none: what was written since the factory began is newer than what the factory saw.
      */
-    async #make(key, replaced, factory, { ttlSeconds, staleForSeconds, jitter }, held, signal) {
+    async #make(key, replaced, factory, how, held, signal) {
         const made = await unlessAborted(called(factory, signal), signal);
         const raw = toRaw(made ?? null);
         const value = valueOf(raw);
         // Nobody waits for a connection only to have it kept.
         if (this.#client.state !== 'connected')
             return value;
+        const { ttlSeconds, staleForSeconds, jitter } = withOneJitter(how);
         const fresh = { ttlSeconds, jitter, fence: held?.fence };
         const kept = { ...fresh, ttlSeconds: staleForSeconds > 0 ? ttlSeconds + staleForSeconds : ttlSeconds, ifVersion: replaced };
         try {
@@ -244,6 +246,11 @@ async function called(factory, signal) {
     signal.throwIfAborted();
     return factory(signal);
 }
+
+/** The server would draw one for a value and another for its mark, which might then outlive it. */
+const withOneJitter = (how) => how.jitter && how.staleForSeconds > 0
+    ? { ...how, jitter: false, ttlSeconds: how.ttlSeconds + Math.floor(how.ttlSeconds * MAX_JITTER * Math.random()) }
+    : how;
 
 const codeOf = (failure) => failure instanceof AdvoCacheError ? failure.code : undefined;
 

@@ -152,11 +152,11 @@ export interface CreateOptions {
      * the background. Default: 0, callers wait for the new one.
      */
     staleForSeconds?: number | undefined;
-    /** Adds a random part to the time to live, so that values made together do not end together. Default: yes. */
+    /** Adds a random part to the time to live, so that values made together do not end together; with `staleForSeconds` up to a fifth, in whole seconds. Default: yes. */
     jitter?: boolean | undefined;
     /** How long a caller waits for the one that makes the value, or for a connection; after that it makes its own. Default: 30,000. */
     waitMs?: number | undefined;
-    /** How long the others wait at most for a maker that hangs or has died unnoticed, rounded up to whole seconds. Default: 30. */
+    /** How long the others wait at most for a maker whose process is frozen or has died unnoticed, rounded up to whole seconds. A factory that hangs keeps the lock. Default: 30. */
     lockTtlSeconds?: number | undefined;
     /** Ends the waiting and the making; the promise is then rejected with the signal's reason. */
     signal?: AbortSignal | undefined;

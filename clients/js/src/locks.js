@@ -45,9 +45,12 @@ export class Locks {
         }
     }
 
-    /** Frees all and takes no more. */
-    async close() {
+    /** Takes no more, and waits for none any longer. */
+    close() {
         this.#closing.close(closed());
+    }
+
+    async releaseAll() {
         await Promise.all([...this.#sessions].map((session) => session.release()));
     }
 

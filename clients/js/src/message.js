@@ -23,6 +23,7 @@ const KINDS = new Set(['sheet_state', 'sheet_resume', 'replicate', 'invalidate',
  * @property {string} [code]
  * @property {string} [error]
  * @property {string} [epoch]
+ * @property {string} [session]
  * @property {string} [node]
  * @property {string} [leader]
  * @property {string[]} nodes
@@ -50,6 +51,7 @@ export function readMessage(text) {
             case 'code':
             case 'error':
             case 'epoch':
+            case 'session':
             case 'node':
             case 'leader':
                 message[name] = readText(text, from, to);

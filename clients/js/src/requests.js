@@ -9,7 +9,8 @@ const LONE_SURROGATE = /\p{Surrogate}/u;
 /** Of fields that are undefined the request has none. Pages that are closed or loaded anew say no goodbye by that: `linger`. */
 const open = ({ sheet, password, createSheet }, fields) => write('open', { sheet, password, create: createSheet ? undefined : false, linger: true, ...fields });
 
-export const openRequest = (options, { index, epoch }) => options.localCopy ? open(options, { since: index, epoch }) : quietOpenRequest(options);
+/** `replaces` is the last session that anything was sent in: nothing of that may come late. */
+export const openRequest = (options, { index, epoch }, replaces) => open(options, options.localCopy ? { since: index, epoch, replaces } : { subscribe: false, replaces });
 
 /** Nothing is heard on the connection but answers. */
 export const quietOpenRequest = (options) => open(options, { subscribe: false });

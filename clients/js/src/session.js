@@ -133,7 +133,7 @@ export class SheetSession {
     #follow(url) {
         return new Promise((resolve) => {
             let followedAt;
-            const connection = new Connection(url, this.#options, openRequest(this.#options, this.#heard), {
+            const connection = new Connection(url, this.#options, openRequest(this.#options, this.#heard, this.at?.session), {
                 opened: (at) => {
                     this.at = at;
                     this.#nodes.learn(at.nodes);

@@ -5,7 +5,7 @@ const MAX_CHARACTERS = 64 * 1024;
 
 /** Keys that were read locally since the server was last told, a bounded sample when there are many. */
 export class TouchedKeys {
-    #keys = [];
+    #keys = new Set();
     #characters = 0;
     #period = 1;
 
@@ -14,16 +14,16 @@ export class TouchedKeys {
         if (entry.touchedIn === this.#period)
             return;
         entry.touchedIn = this.#period;
-        if (this.#keys.length >= MAX_KEYS || this.#characters + key.length > MAX_CHARACTERS)
+        if (this.#keys.size >= MAX_KEYS || this.#keys.has(key) || this.#characters + key.length > MAX_CHARACTERS)
             return;
-        this.#keys.push(key);
+        this.#keys.add(key);
         this.#characters += key.length;
     }
 
     /** What was read; from now on it counts anew. */
     take() {
-        const taken = this.#keys;
-        this.#keys = [];
+        const taken = [...this.#keys];
+        this.#keys.clear();
         this.#characters = 0;
         this.#period++;
         return taken;

@@ -36,6 +36,21 @@ test('Many callers on many clients make one value', async (t) => {
         assert.deepEqual(value, { from: 'the one' });
 });
 
+test('Jitter leaves every value its time as a stale one', async (t) => {
+    const [client] = await connectAll(t, [cluster.nodes[0]], newSheet());
+    const minutesOf = async (key) => (await client.fetch(key)).ttlMs / 60_000;
+    const lives = new Set();
+
+    for (const key of 'abcdefghij') {
+        await client.getOrCreate(key, () => 1, { ttlSeconds: 86_400, staleForSeconds: 600 });
+        const fresh = await minutesOf(key + FRESH_MARK);
+        assert.equal(Math.round(await minutesOf(key) - fresh), 10);
+        lives.add(Math.round(fresh));
+    }
+
+    assert.ok(lives.size > 2);
+});
+
 test('Null is kept too', async (t) => {
     const [client] = await connectAll(t, [cluster.nodes[0]], newSheet());
     let made = 0;
@@ -327,14 +342,14 @@ test('The lock, the value and its mark are those of the other clients', async (t
         }
     }
     const [client] = await connectAll(t, [cluster.nodes[0]], newSheet(), { WebSocket: Recorded });
-    await client.getOrCreate('k', () => 5, { ttlSeconds: 9.5, staleForSeconds: 60, lockTtlSeconds: 7 });
+    await client.getOrCreate('k', () => 5, { ttlSeconds: 3.5, staleForSeconds: 60, lockTtlSeconds: 7 });
 
     const { token } = sent.find(({ fence }) => fence).fence;
     const fence = { key: `${CREATING_LOCK}k`, token };
     assert.deepEqual(sent.filter(({ action }) => action === 'set' || action === 'lock'), [
         { action: 'lock', key: `${CREATING_LOCK}k`, lock_ttl: 7, wait_ms: 30_000 },
-        { action: 'set', key: 'k', value: 5, ttl: 70, jitter: true, if_version: 0, fence },
-        { action: 'set', key: 'k\u0000fresh', value: true, ttl: 10, jitter: true, fence },
+        { action: 'set', key: 'k', value: 5, ttl: 64, if_version: 0, fence },
+        { action: 'set', key: 'k\u0000fresh', value: true, ttl: 4, fence },
     ]);
 });
 

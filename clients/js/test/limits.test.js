@@ -37,6 +37,14 @@ test('What is kept of a long message does not keep the message', () => {
     assert.equal(cache.view.get('a key of some length 9').raw, '1');
 });
 
+test('A key that changes all the time leaves room for others to be touched', () => {
+    const touched = new TouchedKeys();
+    for (let change = 0; change < 100_000; change++)
+        touched.note('hot', {});
+    touched.note('calm', {});
+    assert.deepEqual(touched.take(), ['hot', 'calm']);
+});
+
 test('What is touched fits into a message', () => {
     const touched = new TouchedKeys();
     const keys = Array.from({ length: 900 }, (_, i) => `${i}${'\u0000'.repeat(10_000)}`);

@@ -25,6 +25,18 @@ test('A lock that is being freed is lost before the answer: another may have it 
     await releasing;
 });
 
+test('A client that closes keeps its locks until the writes that they guard are answered', async (t) => {
+    const [client] = await connectAll(t, [cluster.nodes[0]], newSheet());
+    const held = await client.lock('job');
+    let unanswered;
+    held.lost.onabort = () => { unanswered = client.lastIndex <= held.token; };
+
+    client.post.set('k', 1, { fence: held.fence });
+    await client.close();
+
+    assert.equal(unanswered, false);
+});
+
 test('A lock is held by one and handed over with a greater token', async (t) => {
     const [one, other] = await connectAll(t, cluster.nodes.slice(0, 2), newSheet());
     const held = await one.lock('job');

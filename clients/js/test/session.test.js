@@ -12,6 +12,24 @@ test('A wrong password ends the attempts', async () => {
     assert.equal(node.connections, 1);
 });
 
+test('Who comes back names the last session that was opened, so that nothing of it overtakes the next', async () => {
+    const replaced = [];
+    const answering = (session) => async (peer) => {
+        replaced.push((await peer.next()).replaces);
+        if (session)
+            peer.send({ success: true, session });
+        peer.close(1012);
+    };
+    const node = await start(answering('a-1'), answering(undefined), answering('a-3'), async (peer) => {
+        replaced.push((await peer.open()).replaces);
+        await hold(peer);
+    });
+
+    await open(node);
+
+    assert.deepEqual(replaced, [undefined, 'a-1', 'a-1', 'a-3']);
+});
+
 test('A wrong password is what is said, whatever was wrong with the nodes before', async (t) => {
     const node = await start(refusePassword);
     beginWithFirst(t);
