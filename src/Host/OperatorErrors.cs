@@ -49,7 +49,11 @@ internal static class OperatorErrors
 
     private static string RaftVariable(Settings settings) => settings.RaftPort is null ? "ADVO_MEMBERS" : "ADVO_RAFT_PORT";
 
-    /// <summary>The framework's messages about files name the path.</summary>
-    private static bool IsAboutData(Exception cause, Settings settings) =>
-        cause.Message.Contains(Path.GetFullPath(settings.DataDirectory), StringComparison.Ordinal);
+    /// <summary>The framework's messages about files name the path, or the first directory on the way there that could not be made.</summary>
+    private static bool IsAboutData(Exception cause, Settings settings)
+    {
+        var data = Path.GetFullPath(settings.DataDirectory);
+        return cause.Message.Contains(data, StringComparison.Ordinal)
+            || (cause.Message.Split('\'') is [_, { Length: > 0 } named, _] && data.StartsWith(named + Path.DirectorySeparatorChar, StringComparison.Ordinal));
+    }
 }

@@ -6,7 +6,7 @@ namespace AdvoCache.Host.CommandLine;
 /// <summary>"cluster": three nodes on this machine, to try out what a cluster does when one of them is killed.</summary>
 internal static class ClusterCommand
 {
-    public static Command Build()
+    public static Command Build(SettingOptions options, TextWriter error)
     {
         var basePort = new Option<int>("--base-port")
         {
@@ -27,10 +27,15 @@ internal static class ClusterCommand
             "Runs three nodes, n1 to n3, on this machine until Ctrl+C. One that dies is started again. Their other settings come from variables and files as usual.");
         command.Add(basePort);
         command.Add(dataDirectory);
-        command.SetAction((parsed, cancellationToken) =>
+        command.SetAction(async (parsed, cancellationToken) =>
         {
+            if (options.Read(parsed).Keys.FirstOrDefault() is { } setting)
+            {
+                await error.WriteLineAsync($"{options.For(setting).Name} before cluster would not reach its nodes (cluster --help says what does)");
+                return ExitCode.BadSettings;
+            }
             var plan = new ClusterPlan(parsed.GetRequiredValue(basePort), parsed.GetRequiredValue(dataDirectory));
-            return new LocalCluster(plan, parsed.InvocationConfiguration.Output).RunAsync(cancellationToken);
+            return await new LocalCluster(plan, parsed.InvocationConfiguration.Output).RunAsync(cancellationToken);
         });
         return command;
     }

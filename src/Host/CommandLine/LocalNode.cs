@@ -15,15 +15,17 @@ internal sealed class LocalNode(string name, IReadOnlyList<string> arguments, Te
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(10);
 
     private Process _process = new();
-    private volatile bool _hasListened;
     private Task _relaying = Task.CompletedTask;
+
+    /// <summary>On standard error, which is for what an operator has to mend.</summary>
+    private volatile bool _hasComplained;
 
     public int ProcessId => _process.Id;
 
     public void Start()
     {
         _process.Dispose();
-        _hasListened = false;
+        _hasComplained = false;
         _process = Process.Start(ThisProgram()) ?? throw new InvalidOperationException("The system did not start a process.");
         _relaying = Task.WhenAll(RelayAsync(_process.StandardOutput), RelayAsync(_process.StandardError));
     }
@@ -37,7 +39,7 @@ internal sealed class LocalNode(string name, IReadOnlyList<string> arguments, Te
             if (cancellationToken.IsCancellationRequested)
                 break;
             await _relaying;
-            if (!_hasListened && _process.ExitCode is ExitCode.CannotRun or ExitCode.BadSettings)
+            if (_hasComplained && _process.ExitCode is ExitCode.CannotRun or ExitCode.BadSettings)
             {
                 await output.WriteLineAsync($"{name} cannot run, so all stop");
                 return;
@@ -69,7 +71,8 @@ internal sealed class LocalNode(string name, IReadOnlyList<string> arguments, Te
     {
         while (await lines.ReadLineAsync() is { } line)
         {
-            _hasListened |= line.Contains("listening on", StringComparison.Ordinal);
+            if (lines == _process.StandardError)
+                _hasComplained = true;
             await output.WriteLineAsync($"{name} | {line}");
         }
     }

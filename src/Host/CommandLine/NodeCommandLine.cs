@@ -34,7 +34,7 @@ internal static class NodeCommandLine
         foreach (var option in options.All)
             root.Add(option);
         root.Add(HealthCheckCommand.Build(options, error));
-        root.Add(ClusterCommand.Build());
+        root.Add(ClusterCommand.Build(options, error));
         root.Add(RecoverCommand.Build(options, error));
         root.SetAction((parsed, cancellationToken) => RunNodeAsync(options.Read(parsed), error, cancellationToken));
         return root;
@@ -70,7 +70,7 @@ internal static class NodeCommandLine
     {
         var command = parsed.CommandResult.Command;
         var known = command.Options.Select(option => option.Name).ToList();
-        var misspelt = parsed.UnmatchedTokens.Where(token => token.StartsWith('-')).Select(token => token.Split('=')[0]).ToList();
+        var misspelt = parsed.UnmatchedTokens.Where(token => token.StartsWith('-')).Select(token => token.Split('=', ':')[0]).ToList();
         foreach (var option in misspelt)
             yield return $"{option} is not an option: the nearest is {NearestName.Of(option, known)} (--help lists them all)";
         if (misspelt.Count == 0)

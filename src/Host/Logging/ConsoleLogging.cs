@@ -19,6 +19,8 @@ internal static class ConsoleLogging
             .AddFilter("System", chatter)
             .AddFilter("DotNext", LogLevel.Error) // it warns of every member that does not answer, with a stack trace, many times a second
             .AddFilter(HostCategory, LogLevel.None);
+        // When nobody reads the output, lines are lost; otherwise whoever logs would wait, Raft too.
+        logging.Services.Configure<ConsoleLoggerOptions>(static options => options.QueueFullMode = ConsoleLoggerQueueFullMode.DropWrite);
         return settings.LogFormat == LogFormat.Json ? logging.AddJson() : logging.AddLines();
     }
 

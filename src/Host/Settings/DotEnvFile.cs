@@ -26,6 +26,10 @@ internal static class DotEnvFile
             problems.Add(new SettingsProblem(FileName,
                 $"{FileName}: line {e.Position.Line} is not NAME=value (a value with spaces, quotes, # or $ goes into single quotes)"));
         }
+        catch (Exception e) when (e is OverflowException or ArgumentOutOfRangeException)
+        {
+            problems.Add(new SettingsProblem(FileName, $"{FileName}: a backslash in double quotes stands for no character (such a value goes into single quotes)"));
+        }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             problems.Add(new SettingsProblem(FileName, $"{FileName}: cannot be read: {e.Message}"));

@@ -40,7 +40,7 @@ internal static class MemberList
         var name = entry[..equals].Trim();
         if (!NodeName.IsLegal(name))
             faults.Add($"member \"{entry}\": the name must be {NodeName.Allowed}");
-        if (!HostAndPort.TryParse(parts[0], out var host, out var port) || host.Length == 0 || port == 0)
+        if (!HostAndPort.TryParse(parts[0], out var host, out var port) || host.Length == 0 || host.Any(char.IsWhiteSpace) || port == 0)
             faults.Add($"member \"{entry}\": the Raft address must be host:port, port 1 to 65535");
         var clientUrl = ReadUrl(parts[1], "ws", "wss");
         if (clientUrl is null)
@@ -52,8 +52,9 @@ internal static class MemberList
         return faults.Count > before || link is null ? null : new Member(name, host, port, parts[1], link);
     }
 
+    /// <summary>Uri takes blanks too, which in the data directory's list of members would part one field from the next.</summary>
     private static Uri? ReadUrl(string text, params ReadOnlySpan<string> schemes) =>
-        Uri.TryCreate(text, UriKind.Absolute, out var url) && schemes.Contains(url.Scheme) && url.UserInfo.Length == 0 ? url : null;
+        !text.Any(char.IsWhiteSpace) && Uri.TryCreate(text, UriKind.Absolute, out var url) && schemes.Contains(url.Scheme) && url.UserInfo.Length == 0 ? url : null;
 
     private static Uri? LinkBehind(Uri? clientUrl) => clientUrl is null
         ? null

@@ -33,17 +33,19 @@ public class ClusterCommandTests
         Assert.Equal(["n1", "n2", "n3"], new DirectoryInfo(Path.Combine(cluster.Directory, "data")).GetDirectories().Select(node => node.Name).Order());
     }
 
-    [Fact]
-    public async Task A_node_that_cannot_run_stops_all_with_its_reason()
+    [Theory]
+    [InlineData(1, "ADVO_PORT: port")]
+    [InlineData(1 + ClusterPlan.RaftPortOffset, "ADVO_RAFT_PORT: Raft port")]
+    public async Task A_node_that_cannot_run_stops_all_with_its_reason(int offset, string port)
     {
         var basePort = FreeBasePort();
-        using var taken = new TcpListener(IPAddress.Any, basePort + 1);
+        using var taken = new TcpListener(IPAddress.Any, basePort + offset);
         taken.Start();
 
         using var cluster = new HostProcess([], Arguments(basePort));
 
         Assert.Equal(1, await cluster.ExitCodeAsync());
-        Assert.Contains($"n2 | ADVO_PORT: port {basePort + 1} is already in use", cluster.Output);
+        Assert.Contains($"n2 | {port} {basePort + offset} is already in use", cluster.Output);
         Assert.Contains("n2 cannot run, so all stop", cluster.Output);
     }
 

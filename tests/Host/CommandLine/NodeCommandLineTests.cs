@@ -38,6 +38,8 @@ public class NodeCommandLineTests
     [InlineData("\"helthcheck\" is not a command (--help lists them all)", "helthcheck")]
     [InlineData("--base-port=\"abc\": must be a whole number from 1 to 64533", "cluster", "--base-port", "abc")]
     [InlineData("--base-port=\"64534\": must be a whole number from 1 to 64533", "cluster", "--base-port", "64534")]
+    [InlineData("--cluster-secret before cluster would not reach its nodes (cluster --help says what does)", "--cluster-secret", "hunter2-hunter2-hunter2", "cluster")]
+    [InlineData("--admin-tokn is not an option: the nearest is --admin-token (--help lists them all)", "--admin-tokn:hunter2")]
     public async Task A_command_line_that_makes_no_sense_is_one_line(string line, params string[] arguments)
     {
         var (exitCode, error) = await HostProcess.RunAsync(arguments);
@@ -114,6 +116,15 @@ public class NodeCommandLineTests
         {
             File.Delete(file);
         }
+    }
+
+    [Fact]
+    public async Task So_is_one_whose_parent_cannot_be_made()
+    {
+        var (exitCode, error) = await HostProcess.RunAsync("--port", "127.0.0.1:0", "--data-dir", "/sys/data/n1");
+
+        Assert.Equal(1, exitCode);
+        Assert.StartsWith("ADVO_DATA_DIR: ", Assert.Single(error), StringComparison.Ordinal);
     }
 
     [Fact]

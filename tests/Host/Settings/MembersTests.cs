@@ -29,6 +29,10 @@ public class MembersTests
     [InlineData("n1=h|ws://h:1/ws", "the Raft address must be host:port, port 1 to 65535")]
     [InlineData("n1=h:0|ws://h:1/ws", "the Raft address must be host:port, port 1 to 65535")]
     [InlineData("n1=:1|ws://h:1/ws", "the Raft address must be host:port, port 1 to 65535")]
+    [InlineData("n1=a b:1|ws://h:1/ws", "the Raft address must be")]
+    [InlineData("n1=[::1%a b]:1|ws://h:1/ws", "the Raft address must be")]
+    [InlineData("n1=h:1|ws://h:1/ws http://h:1", "the client URL must be")]
+    [InlineData("n1=h:1|ws://h:1/ws|http://h:1/a b", "the node link must be")]
     [InlineData("n1=h:1|http://h:1/ws", "the client URL must be ws://host:port/ws or wss://host:port/ws")]
     [InlineData("n1=h:1|ws://h:1/ws|ws://h:1", "the node link must be http://host:port or https://host:port")]
     public void A_member_that_makes_no_sense_is_quoted_and_told_what_it_must_be(string member, string fault)

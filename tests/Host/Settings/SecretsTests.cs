@@ -29,6 +29,14 @@ public class SecretsTests
         Assert.DoesNotContain("hunter2", Assert.Single(SettingsFolder.LoadWith(("ADVO_CLUSTER_SECRT", Long)).Warnings), StringComparison.Ordinal);
 
     [Fact]
+    public void A_secret_with_a_stray_backslash_is_a_problem_and_is_not_shown()
+    {
+        using var folder = new SettingsFolder();
+        File.WriteAllText(Path.Combine(folder.Path, ".env"), "ADVO_CLUSTER_SECRET=\"hunter2\\777\"");
+        Assert.DoesNotContain("hunter2", Assert.Single(folder.Load().Problems).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Nodes_without_a_secret_derive_the_same_one_from_their_members()
     {
         var one = SettingsFolder.LoadWith(("ADVO_MEMBERS", Remote), ("ADVO_NODE", "n1")).Settings.ClusterSecret;
