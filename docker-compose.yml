@@ -1,5 +1,6 @@
 # Three nodes, one cluster. Clients on this machine connect to ws://localhost:8081/ws, 8082 or 8083.
 # `docker compose up -d --build`, then for example `docker compose kill -s KILL n1`.
+# PUBLISH_ON=0.0.0.0 lets other machines in. Set ADVO_CLUSTER_SECRET first: whoever knows it and reaches a port gets all data.
 
 x-node: &node
   image: advocache:latest
@@ -55,7 +56,7 @@ services:
     environment:
       <<: *settings
       ADVO_NODE: n1
-    ports: ["8081:8081"]
+    ports: ["${PUBLISH_ON:-127.0.0.1}:8081:8081"]
     volumes: ["n1-data:/data"]
 
   n2:
@@ -65,7 +66,7 @@ services:
     environment:
       <<: *settings
       ADVO_NODE: n2
-    ports: ["8082:8081"]
+    ports: ["${PUBLISH_ON:-127.0.0.1}:8082:8081"]
     volumes: ["n2-data:/data"]
 
   n3:
@@ -74,7 +75,7 @@ services:
     environment:
       <<: *settings
       ADVO_NODE: n3
-    ports: ["8083:8081"]
+    ports: ["${PUBLISH_ON:-127.0.0.1}:8083:8081"]
     volumes: ["n3-data:/data"]
 
 volumes:

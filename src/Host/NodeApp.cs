@@ -19,12 +19,16 @@ internal static class NodeApp
     /// <summary>Connections beyond the clients' that must always find a place: node links, health checks, status.</summary>
     private const int ReservedConnections = 64;
 
+    /// <summary>What a node has open beside the connections of its client port: the log, snapshots, Raft's connections, the runtime's own.</summary>
+    private const int ReservedFiles = 512;
+
     /// <summary>Gives the exit code. What an operator did wrong is thrown, for <see cref="OperatorErrors"/> to explain.</summary>
     public static async Task<int> RunAsync(Settings settings, IReadOnlyList<string> warnings, CancellationToken cancellationToken)
     {
 #if PLANTED_BUGS
         AdvoCache.Core.Planted.Bug = Environment.GetEnvironmentVariable("ADVO_TEST_PLANTED_BUG");
 #endif
+        (settings, warnings) = WithinOpenFiles(settings, warnings);
         using var loops = new EventLoops(settings.EventLoops);
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { EnvironmentName = settings.Environment });
         builder.Logging.AddNodeConsole(settings);
@@ -33,10 +37,10 @@ internal static class NodeApp
         builder.Services.AddSingleton<IConnectionListenerFactory>(new DirectTransport(loops));
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
         {
+            var limit = new ConnectionLimit(settings.MaxConnections + ReservedConnections);
+            kestrel.ConfigureEndpointDefaults(port => port.Use(limit.ServeAsync));
             kestrel.ListenOn(settings);
             kestrel.AddServerHeader = false;
-            kestrel.Limits.MaxConcurrentConnections = settings.MaxConnections + ReservedConnections;
-            kestrel.Limits.MaxConcurrentUpgradedConnections = settings.MaxConnections + ReservedConnections;
         });
 
         await using var app = builder.Build();
@@ -78,8 +82,23 @@ internal static class NodeApp
         return CommandLine.ExitCode.Fine;
     }
 
+    /// <summary>Clients must not take the last file descriptor from the log.</summary>
+    private static (Settings, IReadOnlyList<string>) WithinOpenFiles(Settings settings, IReadOnlyList<string> warnings)
+    {
+        var most = Math.Max(1, OpenFiles.Most - ReservedFiles - ReservedConnections);
+        return settings.MaxConnections <= most
+            ? (settings, warnings)
+            : (settings with { MaxConnections = most }, [.. warnings, $"ADVO_MAX_CONNECTIONS: this node takes only {most} clients, because it may open {OpenFiles.Most} files: raise that limit (ulimit -n)"]);
+    }
+
     private static void Map(WebApplication app, ConnectionServices services, MetricsEndpoint metrics)
     {
+        // Requests come on a socket's thread, for which all clients and node links wait. Thousands may come at once, from anybody.
+        app.Use(static async (HttpContext context, RequestDelegate next) =>
+        {
+            await Task.Yield();
+            await next(context);
+        });
         app.UseRouting();
         app.UseWebSockets();
         // Takes the context as all others do: a handler of any other form loads what compiles expressions, 5 MB.
@@ -96,27 +115,13 @@ internal static class NodeApp
         app.MapPost("/members", context => MembersEndpoint.PlaceAsync(context, services.Settings, services.Node));
         app.MapDelete("/members/{name}", context => MembersEndpoint.RemoveAsync(context, services.Settings, services.Node));
         app.Map("/ws", context => WebSocketEndpoint.ServeAsync(context, services));
-        app.Map("/node", context => ServeLinkAsync(context, services.Settings, services.Node, app.Lifetime.ApplicationStopping));
+        app.Map("/node", context => LinkEndpoint.ServeAsync(context, services.Settings, services.Node, app.Lifetime.ApplicationStopping));
         app.MapFallback(static context =>
         {
             context.Response.StatusCode = StatusCodes.Status404NotFound;
             context.Response.ContentType = "text/plain; charset=utf-8";
             return context.Response.WriteAsync("404 page not found\n");
         });
-    }
-
-    /// <summary>The other nodes' way in: they prove themselves on the link, before anything else is taken from them.</summary>
-    private static async Task ServeLinkAsync(HttpContext context, Settings settings, CacheNode node, CancellationToken stopping)
-    {
-        if (!context.WebSockets.IsWebSocketRequest || !settings.ClusterSecret.IsSet)
-        {
-            context.Response.StatusCode = StatusCodes.Status400BadRequest;
-            return;
-        }
-        using var socket = await context.WebSockets.AcceptWebSocketAsync(
-            new WebSocketAcceptContext { KeepAliveInterval = CacheNode.LinkKeepAliveInterval, KeepAliveTimeout = CacheNode.LinkKeepAliveTimeout });
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, stopping);
-        await node.ServeLinkAsync(socket, ended.Token);
     }
 
     private static void Announce(ILogger logger, Settings settings, IReadOnlyList<string> warnings)

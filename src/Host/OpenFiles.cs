@@ -10,6 +10,8 @@ internal static class OpenFiles
 {
     private const int NumberOfFiles = 7; // RLIMIT_NOFILE
 
+    internal static int Most => OperatingSystem.IsLinux() && GetLimit(NumberOfFiles, out var limit) == 0 ? int.CreateSaturating(limit.Soft) : int.MaxValue;
+
     internal static void AllowAll()
     {
         if (OperatingSystem.IsLinux() && GetLimit(NumberOfFiles, out var limit) == 0)

@@ -239,12 +239,13 @@ public sealed partial class CacheNode : IAsyncDisposable
     /// <summary>The digest of the state and the index it is of.</summary>
     public async Task<(LogIndex Index, string Digest)> DigestAsync()
     {
-        // One at a time, and once for each index; and not on this thread, whose socket Raft may want.
+        // One at a time, and one for all who have asked before it began; and not on this thread, whose socket Raft may want.
+        var asked = Read(0, static (store, _) => store.Index);
         await _digesting.WaitAsync();
         await Task.Yield();
         try
         {
-            if (_digest.Digest is not null && _digest.Index == Read(0, static (store, _) => store.Index))
+            if (_digest.Digest is not null && _digest.Index >= asked)
                 return _digest;
             using var state = _store.Copy().State;
             return _digest = (state.Index, StateDigest.Of(state));

@@ -120,6 +120,20 @@ public sealed class CacheNodeTests : IDisposable
     }
 
     [Fact]
+    public async Task Those_who_wait_for_a_digest_share_one_although_the_state_changes()
+    {
+        await using var one = await OneNode.StartAsync(_folder.Path);
+        for (var key = 0; key < 40; key++)
+            await one.Set($"k{key}", new string('1', 1_000_000));
+
+        var digests = Task.WhenAll(Enumerable.Range(0, 20).Select(_ => one.Node.DigestAsync()));
+        while (!digests.IsCompleted)
+            await one.Set("changing", "1");
+
+        Assert.Single((await digests).Distinct());
+    }
+
+    [Fact]
     public async Task The_log_alone_rebuilds_the_state_to_the_last_bit()
     {
         (LogIndex Index, string Digest) stopped;

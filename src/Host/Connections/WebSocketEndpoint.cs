@@ -40,6 +40,7 @@ internal static class WebSocketEndpoint
 
     private static async Task ServeAsync(HttpContext context, IHttpUpgradeFeature upgrade, string accept, ConnectionServices services)
     {
+        ConnectionLimit.Keep(context);
         context.Response.Headers.Upgrade = "websocket";
         context.Response.Headers.Connection = "Upgrade";
         context.Response.Headers.SecWebSocketAccept = accept;

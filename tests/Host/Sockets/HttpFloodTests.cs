@@ -1,0 +1,40 @@
+using System.Net.Sockets;
+using System.Text;
+using AdvoCache.Tests.Support;
+
+namespace AdvoCache.Tests.Host;
+
+public sealed class HttpFloodTests : IDisposable
+{
+    private const string Request = "GET /status HTTP/1.1\r\nHost:x\r\n";
+
+    private readonly List<TcpClient> _flooders = [];
+
+    [Fact]
+    public async Task A_client_is_answered_amid_pipelined_HTTP_requests_and_not_behind_them()
+    {
+        using var node = new HostProcess([("ADVO_EVENT_LOOPS", "1")], "--port", "127.0.0.1:0");
+        var port = await node.PortAsync();
+        await using var client = await TestClient.Connect(new Uri($"ws://127.0.0.1:{port}/ws"));
+        var burst = Encoding.ASCII.GetBytes(string.Concat(Enumerable.Repeat(Request + "\r\n", 3000)) + Request + "Connection: close\r\n\r\n");
+        while (_flooders.Count < 50)
+            _flooders.Add(await Served(port));
+
+        var floods = Task.WhenAll(_flooders.Select(flooder => Task.WhenAll(flooder.GetStream().WriteAsync(burst).AsTask(), flooder.GetStream().CopyToAsync(Stream.Null))));
+        for (var asked = 0; asked < 20; asked++)
+            await client.Get("k");
+
+        Assert.False(floods.IsCompleted);
+    }
+
+    public void Dispose() => _flooders.ForEach(static flooder => flooder.Dispose());
+
+    /// <summary>A connection that the node has begun to read from.</summary>
+    private static async Task<TcpClient> Served(int port)
+    {
+        var connection = new TcpClient("127.0.0.1", port);
+        await connection.GetStream().WriteAsync(Encoding.ASCII.GetBytes(Request + "\r\n"));
+        await connection.GetStream().ReadExactlyAsync(new byte[1]);
+        return connection;
+    }
+}
