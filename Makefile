@@ -36,7 +36,7 @@ planted:
 # AdvoCache beside redis-server, etcd and nats-server, as far as they are installed; an hour and a quarter on a machine that does nothing else. What has a target gets more rounds.
 SIDE_BY_SIDE = dotnet run --project bench/SideBySide -c Release -- --program publish/AdvoCache.Host
 bench: native
-	$(SIDE_BY_SIDE) --works requests half crowded fanout interleaved alone disk open garbage memory failover --rounds 9 --seconds 1 --output bench/results/side-by-side.md
+	$(SIDE_BY_SIDE) --works requests half crowded fanout interleaved alone fresh disk open garbage memory failover --rounds 9 --seconds 1 --output bench/results/side-by-side.md
 	$(SIDE_BY_SIDE) --works more busy --rounds 5 --seconds 0.5 --output bench/results/more.md
 	$(SIDE_BY_SIDE) --works objects --rounds 5 --seconds 1 --output bench/results/objects.md
 	$(SIDE_BY_SIDE) --works growth --rounds 5 --seconds 0.7 --output bench/results/growth.md

@@ -35,7 +35,7 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
     private static readonly FanOutWork[] FanOuts = [new(100, 1), new(100, 32), PacedFanOut];
 
     /// <summary>Works that start what they measure themselves.</summary>
-    private static readonly string[] OwnSystems = ["alone", "memory", "growth", "large", "dropped", "follow"];
+    private static readonly string[] OwnSystems = ["alone", "fresh", "memory", "growth", "large", "dropped", "follow"];
 
     private readonly Results _results = new();
     private readonly Meter _meter = new(TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(parsed.GetValue(options.Seconds)));
@@ -108,6 +108,8 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
         }
         if (works.Contains("alone"))
             await MeasureAloneAsync();
+        if (works.Contains("fresh"))
+            await MeasureFreshAsync();
         if (works.Contains("memory"))
             await OneAtATimeAsync(Roomy, target => MemoryWork.MeasureAsync(target, _results));
         if (works.Contains("growth"))
@@ -131,6 +133,15 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
             _results.Add(PacedFanOut.Measure(target, _meter) with { Work = name });
         });
         Console.WriteLine(_results.Table(name));
+    }
+
+    /// <summary>Gets of an etcd that no burst of writes has slowed, as the other works do for good (docs/adr/0084).</summary>
+    private async Task MeasureFreshAsync()
+    {
+        await using var cluster = new AdvoCacheTarget("advocache 3", Program, 3, Placement.Leader, Scratch);
+        await using var etcd = new EtcdTarget(Scratch);
+        var targets = await StartInstalledAsync([cluster, etcd]);
+        new Comparison(targets, _results, Rounds, _meter, Console.WriteLine).Requests([new("get", 64, 1, 100) { Fresh = true }]);
     }
 
     private async Task MeasureLargeSheetAsync()
@@ -210,8 +221,13 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
         }
         candidates.AddRange([new RedisTarget(wait: false, Scratch), new RedisTarget(wait: true, Scratch), new EtcdTarget(Scratch), new NatsTarget(Scratch)]);
         var wanted = parsed.GetValue(options.Systems) ?? [];
+        return await StartInstalledAsync(candidates.Where(target => wanted.Length == 0 || wanted.Any(name => target.Name.StartsWith(name, StringComparison.Ordinal))));
+    }
+
+    private static async Task<List<Target>> StartInstalledAsync(IEnumerable<Target> candidates)
+    {
         var targets = new List<Target>();
-        foreach (var target in candidates.Where(target => wanted.Length == 0 || wanted.Any(name => target.Name.StartsWith(name, StringComparison.Ordinal))))
+        foreach (var target in candidates)
         {
             if (target.Missing is { } missing)
             {

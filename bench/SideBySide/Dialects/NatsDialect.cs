@@ -7,8 +7,8 @@ using AdvoCache.Bench.Load;
 namespace AdvoCache.Bench.Dialects;
 
 /// <summary>
-/// NATS's text protocol, as its key-value clients use it: a put is a publish to the key's subject that the stream acknowledges; a get asks
-/// the stream's leader for the last message of the subject. The ticket is the end of the reply's subject.
+/// NATS's text protocol for a key-value bucket: a put is a publish to the key's subject that the stream acknowledges; a get asks
+/// the stream's leader for the last message of the subject, and is no direct get, which is faster but may be stale. The ticket is the end of the reply's subject.
 /// </summary>
 internal sealed class NatsDialect : Dialect
 {

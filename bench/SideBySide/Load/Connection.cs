@@ -48,7 +48,7 @@ internal sealed class Connection(int number, Dialect dialect, IPEndPoint server,
     /// <summary>Sends what was asked since the last time.</summary>
     internal void Send(Epoll epoll)
     {
-        if (_output.Length > 0 && !_waitsForRoom)
+        if (_output.Length > 0)
             dialect.EndOfBatch(_output);
         Flush(epoll);
     }

@@ -42,11 +42,14 @@ internal sealed class Latencies
     {
         if (!IsCounting)
             return;
+        if (!succeeded)
+        {
+            Failures++;
+            return;
+        }
         if (ticks != _run.Ticks)
             EndRun();
         _run = (ticks, _run.Times + 1);
-        if (!succeeded)
-            Failures++;
     }
 
     /// <summary>In milliseconds.</summary>

@@ -22,10 +22,10 @@ internal sealed class SteadyLoop(LoadRun run, RequestMix mix, Payload payload, d
         while (_pace.TryTake(now, out var due))
         {
             var connection = run.Connections[_next++ % run.Connections.Count];
-            if (connection.Unanswered >= MaxUnanswered)
-                continue;
-            mix.Ask(connection, payload, due);
-            connection.Send(run.Epoll);
+            if (connection.Unanswered < MaxUnanswered && mix.Ask(connection, payload, due))
+                connection.Send(run.Epoll);
+            else
+                Latencies.Add(now - due, succeeded: false);
         }
         return _pace.UntilNext(now);
     }

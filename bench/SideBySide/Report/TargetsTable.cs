@@ -26,7 +26,7 @@ internal static class TargetsTable
         P50("set 1x1 100 B", Leader, "etcd", 0.5);
         Rate("get 64x1 100 B", Leader, "echo", 0.9);
         Rate("get 64x1 100 B", Follower, "echo", 0.6);
-        Rate("get 64x1 100 B", Leader, "etcd", 5);
+        Rate("get 64x1 100 B, fresh", Leader, "etcd", 5);
         Rate("get 64x32 100 B", Leader, "echo", 0.5);
         Rate("fan-out to 100, depth 1", Leader, "redis", 1.5);
         Rate("fan-out to 100, depth 32", Leader, "redis", 1.5);
@@ -54,7 +54,9 @@ internal static class TargetsTable
         void Compare(string what, string work, string target, string peer, Func<Sample, Sample, double> ratio, double asked, bool atMost)
         {
             (Sample Own, Sample Other)[] rounds = [.. results.Rounds(work, target).Zip(results.Rounds(work, peer))];
-            if (rounds.Length > 0)
+            if (rounds.Sum(static round => round.Own.Failures + round.Other.Failures) is > 0 and var refused)
+                text.Append(CultureInfo.InvariantCulture, $"| {what} | | {refused} refused | **no** | | | |\n");
+            else if (rounds.Length > 0)
                 Own(what, OfMedians(rounds), asked, atMost, [.. rounds.Select(round => ratio(round.Own, round.Other))], Bootstrap.Interval(rounds, OfMedians));
 
             double OfMedians((Sample Own, Sample Other)[] some)

@@ -17,7 +17,7 @@ internal static class GarbageWork
             for (var round = 0; round < rounds; round++)
             {
                 var before = await AllocatedAsync(target);
-                var sample = work.Measure(target, meter);
+                var sample = work.Measure(target, meter).Unrefused();
                 var sets = sample.PerSecond * meter.Total.TotalSeconds;
                 results.Add(depth == 1 ? "garbage, set" : $"garbage, set, depth {depth}", target.Name, (await AllocatedAsync(target) - before) / sets, "bytes");
             }
@@ -25,7 +25,7 @@ internal static class GarbageWork
         for (var round = 0; round < rounds; round++)
         {
             var before = await AllocatedAsync(target);
-            var sample = new FanOutWork(Subscribers, 32).Measure(target, meter);
+            var sample = new FanOutWork(Subscribers, 32).Measure(target, meter).Unrefused();
             // A third of the subscribers are at the leader.
             var deliveries = sample.PerSecond * meter.Total.TotalSeconds / target.Nodes;
             results.Add("garbage, delivery", target.Name, (await AllocatedAsync(target) - before) / deliveries, "bytes");

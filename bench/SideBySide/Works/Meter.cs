@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using AdvoCache.Bench.Load;
 using AdvoCache.Bench.Systems;
 
@@ -45,6 +46,21 @@ internal sealed class Meter(TimeSpan warmUp, TimeSpan counted)
             Slowest = latencies.Percentile(100),
             Stall = Stall.In(latencies, hiccups.Stop(), KernelCounters.Read().Since(counters), target.TakePrinted()),
         };
+    }
+
+    /// <summary>Sets every key once, each when the one before is answered.</summary>
+    internal static void FillOneByOne(LoadRun run, RequestMix mix, Payload payload, RelayLoad relay)
+    {
+        relay.To = NoLoad.Instance;
+        foreach (var connection in run.Connections)
+        {
+            for (var key = 0; key < mix.KeysPerConnection; key++)
+            {
+                connection.Set(mix.KeyOf(connection, key), payload.Plain, Stopwatch.GetTimestamp());
+                connection.Send(run.Epoll);
+                run.Run(relay, FillLimit, () => connection.Unanswered == 0);
+            }
+        }
     }
 
     /// <summary>Sets every key once.</summary>

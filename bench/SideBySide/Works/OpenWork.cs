@@ -19,10 +19,10 @@ internal static class OpenWork
         Meter.Fill(run, new RequestMix(100, RequestWork.UsualKeys, 1), new Payload(Writers.ValueBytes), relay);
         for (var round = 0; round < rounds; round++)
         {
-            results.Add("open, p99 without", target.Name, Writers.Measure(target, meter).P99, "ms");
+            results.Add("open, p99 without", target.Name, Writers.Measure(target, meter).Unrefused().P99, "ms");
             using var stop = new CancellationTokenSource();
             var opening = Task.Run(() => OpenAgainAndAgain(target, number, results, stop.Token));
-            results.Add("open, p99 with", target.Name, Writers.Measure(target, meter).P99, "ms");
+            results.Add("open, p99 with", target.Name, Writers.Measure(target, meter).Unrefused().P99, "ms");
             stop.Cancel();
             opening.Wait();
         }

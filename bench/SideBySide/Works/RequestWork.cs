@@ -17,11 +17,14 @@ internal sealed record RequestWork(string Kind, int Connections, int Depth, int 
     /// <summary>Whether all keys are there before it begins; gets need that.</summary>
     internal bool Fills { get; init; } = Kind != "set";
 
+    /// <summary>Whether it is for systems that have had no burst of writes, and fills without one.</summary>
+    internal bool Fresh { get; init; }
+
     /// <summary>Whether the values are JSON objects instead of texts.</summary>
     internal bool Objects { get; init; }
 
     internal string Name => $"{Kind} {(Objects ? "objects " : "")}{Connections}x{Depth} {(ValueBytes >= 1024 ? $"{ValueBytes / 1024} KiB" : $"{ValueBytes} B")}"
-        + (Keys == UsualKeys ? "" : $", {Keys} keys");
+        + (Keys == UsualKeys ? "" : $", {Keys} keys") + (Fresh ? ", fresh" : "");
 
     private RequestMix Mix => new(Kind switch { "set" => 100, "get" => 0, _ => 5 }, Keys, Connections);
 
@@ -54,7 +57,9 @@ internal sealed record RequestWork(string Kind, int Connections, int Depth, int 
         for (var i = 0; i < Connections; i++)
             run.Open(client => target.Client(_run, client, relay));
         var payload = Objects ? Payload.Object(ValueBytes) : new Payload(ValueBytes);
-        if (Fills)
+        if (Fresh)
+            Meter.FillOneByOne(run, Mix, payload, relay);
+        else if (Fills)
             Meter.Fill(run, Mix, payload, relay);
         var load = makeLoad(run, payload);
         relay.To = load;

@@ -8,7 +8,7 @@ namespace AdvoCache.Bench.Works;
 /// <param name="P99">All but one in a hundred took no longer; in milliseconds.</param>
 /// <param name="ServerMicroseconds">Processor time of all servers, an answer or delivery.</param>
 /// <param name="GeneratorShare">Part of one core that the generator used.</param>
-/// <param name="Failures">Answers that were refusals.</param>
+/// <param name="Failures">Answers that were refusals, and requests that were due but found no room.</param>
 internal sealed record Sample(
     string Work, string Target, double PerSecond, double P50, double P99, double ServerMicroseconds, double GeneratorShare, long Failures)
 {
@@ -19,6 +19,9 @@ internal sealed record Sample(
     internal double Slowest { get; init; }
 
     internal Stall? Stall { get; init; }
+
+    /// <summary>For figures that stand without the number of refusals.</summary>
+    internal Sample Unrefused() => Failures == 0 ? this : throw new IOException($"{Target} refused {Failures} requests of {Work}.");
 
     /// <summary>The middle of several, each figure by itself.</summary>
     internal static Sample Median(IReadOnlyCollection<Sample> samples) => new(
