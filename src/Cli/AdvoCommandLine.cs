@@ -53,6 +53,7 @@ internal static class AdvoCommandLine
             // The runtime puts it in the place of what is no UTF-8: keys that differ would become one.
             if (words.Any(static word => word.Contains('\uFFFD', StringComparison.Ordinal)))
                 throw CommandException.Usage("an argument is no UTF-8 text, or has the character U+FFFD, which stands for that");
+            RefuseUnknownOptions(words, parsed);
             if (parsed.Action is not ParseErrorAction)
                 return await parsed.InvokeAsync(Invocation, token);
             foreach (var problem in Problems(parsed))
@@ -90,6 +91,21 @@ internal static class AdvoCommandLine
         MemberCommands.Build(calls),
         BenchCommand.Build(calls),
     ];
+
+    /// <summary>The library takes them for arguments: "del key --if-verison 9" would delete three keys.</summary>
+    private static void RefuseUnknownOptions(IReadOnlyList<string> words, ParseResult parsed)
+    {
+        // Which options there are depends on the command, so one that is misspelt is told first.
+        if (parsed.CommandResult.Command.Subcommands.Count > 0 && parsed.UnmatchedTokens.Count > 0)
+            return;
+        Option[] known = [.. parsed.CommandResult.Command.Options, .. parsed.RootCommandResult.Command.Options.Where(static option => option.Recursive)];
+        foreach (var word in words.TakeWhile(static word => word != "--").Where(static word => word.StartsWith("--", StringComparison.Ordinal)))
+        {
+            var name = word.Split('=', ':')[0];
+            if (!known.Any(option => option.Name == name))
+                throw CommandException.Usage($"\"{name}\" is not understood here (--help lists what is; what is no option stands behind --)");
+        }
+    }
 
     /// <summary>
     /// The library's own list, but that a word it does not know is told once and not as a missing command too. What stands behind it is not told: it may be the password of
