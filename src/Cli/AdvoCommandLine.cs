@@ -102,8 +102,10 @@ internal static class AdvoCommandLine
         foreach (var word in words.TakeWhile(static word => word != "--").Where(static word => word.StartsWith("--", StringComparison.Ordinal)))
         {
             var name = word.Split('=', ':')[0];
-            if (!known.Any(option => option.Name == name))
-                throw CommandException.Usage($"\"{name}\" is not understood here (--help lists what is; what is no option stands behind --)");
+            var meant = known.FirstOrDefault(option => option.Name == name)
+                ?? throw CommandException.Usage($"\"{name}\" is not understood here (--help lists what is; what is no option stands behind --)");
+            if (word != name && meant.Arity.MaximumNumberOfValues == 0)
+                throw CommandException.Usage($"{name} takes no value");
         }
     }
 

@@ -35,7 +35,7 @@ internal static class DeleteCommands
     private static Command BuildMany(Calls calls, string part, string verb, Func<AdvoCacheClient, string, CancellationToken, Task<WriteResult>> delete)
     {
         var text = new Argument<string>(part) { Arity = ArgumentArity.ZeroOrOne, Description = "Left out only together with --all." };
-        var all = new Option<bool>("--all") { Description = $"Delete everything. An empty {part} alone is refused: in a script it is more often a mistake." };
+        var all = new Option<bool>("--all") { Arity = ArgumentArity.Zero, Description = $"Delete everything. An empty {part} alone is refused: in a script it is more often a mistake." };
         var command = new Command($"del-{part}", $"Deletes all keys that {verb} so.");
         command.Add(text);
         command.Add(all);

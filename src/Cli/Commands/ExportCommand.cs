@@ -14,8 +14,8 @@ internal static class ExportCommand
     public static Command Build(Calls calls)
     {
         var file = new Argument<string>("file") { Description = "Where to write; - is the output.", DefaultValueFactory = _ => ToOutput };
-        var asObject = new Option<bool>("--object") { Description = "Write one JSON object instead of a line for each entry." };
-        var withTtl = new Option<bool>("--with-ttl") { Description = "Also write how long each lives on, for the import to take up." };
+        var asObject = new Option<bool>("--object") { Arity = ArgumentArity.Zero, Description = "Write one JSON object instead of a line for each entry." };
+        var withTtl = new Option<bool>("--with-ttl") { Arity = ArgumentArity.Zero, Description = "Also write how long each lives on, for the import to take up." };
         var prefix = new Option<string?>("--prefix") { Description = "Only keys that begin so.", HelpName = "text" };
         var command = new Command(
             "export",

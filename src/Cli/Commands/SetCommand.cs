@@ -16,7 +16,7 @@ internal static class SetCommand
     {
         var key = new Argument<string>("key");
         var value = new Argument<string>("value") { Description = "JSON, or else a string; - reads the input, without the line break at its end." };
-        var isString = new Option<bool>("--string") { Description = "Take the value as a string, even if it reads as JSON, and the input to its last byte." };
+        var isString = new Option<bool>("--string") { Arity = ArgumentArity.Zero, Description = "Take the value as a string, even if it reads as JSON, and the input to its last byte." };
         var options = new WriteOptions();
         var command = new Command("set", "Sets a key. Completes when a majority of the nodes has it.");
         command.Add(key);

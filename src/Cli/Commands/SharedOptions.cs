@@ -5,7 +5,7 @@ namespace AdvoCache.Cli.Commands;
 /// <summary>Options that every command has. The connection of a shell is settled when it starts, so its commands have only --json.</summary>
 internal sealed class SharedOptions
 {
-    public Option<bool> Json { get; } = new("--json") { Description = "Print JSON for programs: one object, or one a line.", Recursive = true };
+    public Option<bool> Json { get; } = new("--json") { Arity = ArgumentArity.Zero, Description = "Print JSON for programs: one object, or one a line.", Recursive = true };
 
     public Option<string?> Url { get; } = new("--url")
     {

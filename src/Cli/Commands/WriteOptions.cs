@@ -7,7 +7,7 @@ namespace AdvoCache.Cli.Commands;
 internal sealed class WriteOptions
 {
     private readonly Option<TimeSpan?> _timeToLive = Durations.Option("--ttl", "How long the entry lives, in whole seconds, rounded up. Default: what the node is set to.");
-    private readonly Option<bool> _jitter = new("--jitter") { Description = "Add a random part to the time to live, so that entries made together do not end together." };
+    private readonly Option<bool> _jitter = new("--jitter") { Arity = ArgumentArity.Zero, Description = "Add a random part to the time to live, so that entries made together do not end together." };
     private readonly Option<long?> _ifVersion = IfVersionOption();
 
     public static Option<long?> IfVersionOption()

@@ -27,4 +27,20 @@ public sealed class OptionTests(NodeFixture fixture) : CommandTest(fixture.Node)
         await Do("set", "--", "--odd", "-5");
         Assert.Equal("{\"key\":\"--odd\",\"value\":-5}", await Do("export", "--prefix=--o"));
     }
+
+    [Theory]
+    [InlineData("--string")]
+    [InlineData("--jitter")]
+    [InlineData("--json")]
+    public async Task A_flag_leaves_the_next_word_alone(string flag)
+    {
+        await Do("set", "key", flag, "true");
+        Assert.Equal("true", await Do("get", "key"));
+    }
+
+    [Theory]
+    [InlineData("not understood", "get", "key", "--json", "true", "--json", "false")]
+    [InlineData("--json takes no value", "del", "key", "--json=true")]
+    [InlineData("--all takes no value", "del-prefix", "--all=false")]
+    public async Task A_flag_takes_no_value(string part, params string[] command) => AssertOneLine(await Run(command), 2, part);
 }
