@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using AdvoCache.Cli.Connection;
 using AdvoCache.Cli.Locking;
 using AdvoCache.Cli.Output;
@@ -39,6 +40,9 @@ internal static class LockCommand
 
         calls.Run(command, async call =>
         {
+            var behindDashes = call.Words.Tokens.SkipWhile(static word => word.Type != TokenType.DoubleDash).Skip(1);
+            if (call.Value(program).Length > behindDashes.Count())
+                throw CommandException.Usage("the command stands behind --, or its options would be taken for those of advo: lock NAME -- COMMAND");
             var sheet = await call.SheetAsync(SheetUse.Create);
             var options = new LockOptions { TimeToLive = call.Value(timeToLive) ?? DefaultLock.TimeToLive, Wait = call.Value(wait) ?? TimeSpan.Zero };
             var held = await sheet.LockAsync(call.Value(name), options, call.Token)

@@ -149,4 +149,13 @@ public sealed class LockTests(NodeFixture fixture) : CommandTest(fixture.Node)
 
         Assert.Equal("mine", await Do("lock", "job", "--wait", "10s", "--", "echo", "mine"));
     }
+
+    [Fact]
+    public async Task The_program_stands_behind_two_dashes_and_keeps_its_options()
+    {
+        AssertOneLine(await Run("lock", "job", "echo", "--wait", "1", "x"), 2, "lock NAME -- COMMAND");
+        AssertOneLine(await Run("lock", "job", "echo", "--", "x"), 2, "lock NAME -- COMMAND");
+        Assert.Equal("--sheet other -- x", await Do("lock", "job", "--", "echo", "--sheet", "other", "--", "x"));
+        Assert.Equal("--odd", await Do("lock", "--", "--odd", "printenv", "ADVO_LOCK_NAME"));
+    }
 }
