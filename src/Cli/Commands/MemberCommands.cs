@@ -75,10 +75,14 @@ internal static class MemberCommands
                 return ExitCode.Fine;
             }
             var problem = answer.Text("error") ?? $"{address} answers {answer.Status}";
-            if (answer.Status == 409 && asked < MaxAsked && LeaderOf(answer, page) is { } leader && leader.Authority != address.Authority)
-                address = leader;
-            else
+            if (answer.Status != 409 || asked == MaxAsked || LeaderOf(answer, page) is not { } leader || leader.Authority == address.Authority)
                 throw new CommandException(ExitCode.Refused, "refused", problem);
+            if (address.Scheme == Uri.UriSchemeHttps && leader.Scheme != Uri.UriSchemeHttps)
+            {
+                throw new CommandException(
+                    ExitCode.Refused, "refused", $"the leader is at {leader.GetLeftPart(UriPartial.Authority)}, where {TokenVariable} would go unencrypted: give its wss:// address with --url");
+            }
+            address = leader;
         }
     }
 
