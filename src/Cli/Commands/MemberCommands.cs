@@ -65,6 +65,8 @@ internal static class MemberCommands
     {
         if (Environment.GetEnvironmentVariable(TokenVariable) is not { Length: > 0 } secret)
             throw CommandException.Usage($"no right to do that: set {TokenVariable} to what the nodes have");
+        if (secret.Any(char.IsControl))
+            throw CommandException.Usage($"{TokenVariable} has a control character, such as a line break at its end");
         var address = NodeHttp.Beside(await ReachableAsync(call), page);
         for (var asked = 1; ; asked++)
         {

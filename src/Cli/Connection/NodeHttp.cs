@@ -7,8 +7,8 @@ namespace AdvoCache.Cli.Connection;
 /// <summary>Asks nodes over HTTP.</summary>
 internal static class NodeHttp
 {
-    // Each request has the limit that its caller gives it.
-    private static readonly HttpClient Http = new() { Timeout = Timeout.InfiniteTimeSpan };
+    // Each request has the limit that its caller gives it. Nodes read a token as UTF-8.
+    private static readonly HttpClient Http = new(new SocketsHttpHandler { RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8 }) { Timeout = Timeout.InfiniteTimeSpan };
 
     /// <summary>The address of a page beside a node's WebSocket: ws://host:8081/ws has its status at http://host:8081/status.</summary>
     public static Uri Beside(Uri node, string page)

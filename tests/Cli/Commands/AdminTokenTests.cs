@@ -44,4 +44,21 @@ public sealed class AdminTokenTests(NodeFixture fixture) : CommandTest(fixture.N
             await stream.WriteAsync(Encoding.UTF8.GetBytes($"HTTP/1.1 {status}\r\nConnection: close\r\nContent-Length: {body.Length}\r\n\r\n{body}"));
         }
     }
+
+    [Fact]
+    public async Task One_with_a_line_break_is_refused()
+        => AssertOneLine(await AdvoProcess.RunAsync(With(("ADVO_ADMIN_TOKEN", "0123456789abcdef\r")), null, "member", "list"), 2, "ADVO_ADMIN_TOKEN has a control character");
+
+    [Fact]
+    public async Task One_that_is_no_ASCII_is_shown_as_the_node_has_it()
+    {
+        const string Token = "das Paßwort für 5 €";
+        await using var node = new NodeProcess(new() { DataDirectory = FileOf("n1"), Port = FreePorts.Take(), Variables = NodeSettings.With(("ADVO_ADMIN_TOKEN", Token)) });
+        node.Start();
+        await node.WaitUntilReady();
+
+        var result = await AdvoProcess.RunAsync(With(("ADVO_URL", node.WebSocketAddress.ToString()), ("ADVO_ADMIN_TOKEN", Token)), null, "member", "list");
+
+        Assert.Equal((0, ""), (result.Code, result.Error));
+    }
 }
