@@ -6,8 +6,8 @@ using AdvoCache.Cli.Output;
 namespace AdvoCache.Cli.Shell;
 
 /// <summary>
-/// Splits a line into words as shells do: quotes keep blanks together, a backslash takes the next character as it is, except in single quotes. A word that begins
-/// with { or [ and is JSON is one word, quotes and blanks and all.
+/// Splits a line into words as shells do: quotes keep blanks together, a backslash takes the next character as it is: in double quotes only " and \, in single
+/// quotes none. A word that begins with { or [ and is JSON is one word, quotes and blanks and all.
 /// </summary>
 internal static class Words
 {
@@ -57,7 +57,7 @@ internal static class Words
             var c = line[at];
             if (c == quote)
                 quote = '\0';
-            else if (c == '\\' && quote != '\'' && at + 1 < line.Length)
+            else if (c == '\\' && at + 1 < line.Length && IsEscaped(line[at + 1], quote))
                 text.Append(line[++at]);
             else if (quote == '\0' && c is '"' or '\'')
                 quote = c;
@@ -69,6 +69,8 @@ internal static class Words
         word = text.ToString();
         return quote == '\0';
     }
+
+    private static bool IsEscaped(char next, char quote) => quote == '\0' || (quote == '"' && next is '"' or '\\');
 
     private static int? JsonAt(string line, int at)
     {

@@ -13,6 +13,7 @@ public sealed class WordsTests
     [InlineData("set a [1, {\"ä\": 2}]", new[] { "set", "a", "[1, {\"ä\": 2}]" })]
     [InlineData("del [odd {key", new[] { "del", "[odd", "{key" })]
     [InlineData("set a {}x", new[] { "set", "a", "{}x" })]
+    [InlineData("""set "C:\temp\new" "a\\b" 'a\\b'""", new[] { "set", @"C:\temp\new", @"a\b", @"a\\b" })]
     public void A_line_becomes_words(string line, string[] words)
     {
         var (split, problem) = Words.Split(line);
