@@ -20,7 +20,7 @@ internal static class EntryReader
     /// <exception cref="CommandException">The text has neither form.</exception>
     public static async IAsyncEnumerable<Entry> ReadAsync(Stream input, [EnumeratorCancellation] CancellationToken token = default)
     {
-        using var reader = new StreamReader(input, Utf8Text.Strict, detectEncodingFromByteOrderMarks: true, leaveOpen: true);
+        using var reader = new StreamReader(input, Utf8Text.StrictBehindMark, detectEncodingFromByteOrderMarks: false, leaveOpen: true);
         var (number, entries) = (0, 0);
         while (await Utf8Text.ReadAsync(reader.ReadLineAsync(token).AsTask()) is { } line)
         {

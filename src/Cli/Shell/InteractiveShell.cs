@@ -1,3 +1,4 @@
+using System.Text;
 using AdvoCache.Cli.Commands;
 using AdvoCache.Cli.Connection;
 using AdvoCache.Cli.Output;
@@ -24,6 +25,9 @@ internal sealed class InteractiveShell(Session session, Printer printer)
     /// <summary>Each line of the input is a command. Ends with the code of the first that failed.</summary>
     private async Task<int> ReadAsync()
     {
+        // The console goes by the locale, which says nothing about a script. What is no UTF-8 is refused with the command that has it.
+        if (!session.Terminal.IsInput)
+            Console.SetIn(new StreamReader(Console.OpenStandardInput(), Encoding.UTF8, detectEncodingFromByteOrderMarks: false));
         var first = ExitCode.Fine;
         while (!session.Interrupts.Token.IsCancellationRequested && await NextLineAsync() is { } line)
         {

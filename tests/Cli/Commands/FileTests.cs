@@ -191,4 +191,16 @@ public sealed class FileTests(NodeFixture fixture) : CommandTest(fixture.Node)
         AssertOneLine(await Run("import", FileOf("missing")), 2, "missing");
         AssertOneLine(await Run("export", FileOf("missing/file")), 2, "missing");
     }
+
+    [Fact]
+    public async Task A_byte_order_mark_is_passed_over_and_excuses_nothing()
+    {
+        var file = FileOf("marked");
+        await File.WriteAllBytesAsync(file, [.. "\uFEFF{\"a\":\"café\"}"u8]);
+        await Do("import", file);
+        await File.WriteAllBytesAsync(file, [.. "\uFEFF{\"a\":\"caf"u8, 0xE9, .. "\"}"u8]);
+
+        AssertOneLine(await Run("import", file), 2, "no UTF-8");
+        Assert.Equal("café", await Do("get", "a"));
+    }
 }

@@ -51,4 +51,11 @@ public sealed class ShellTests(NodeFixture fixture) : CommandTest(fixture.Node)
         Assert.Equal("held", lines[1]);
         Assert.StartsWith("{\"node\":", lines[2], StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task A_script_is_UTF8_whatever_the_locale_says()
+    {
+        Assert.Equal(0, (await AdvoProcess.RunAsync(With(("LC_ALL", "en_US.ISO-8859-1")), "set a é\n")).Code);
+        Assert.Equal("é", await Do("get", "a"));
+    }
 }
