@@ -13,6 +13,7 @@ internal sealed class Interrupts : IDisposable
     private readonly PosixSignalRegistration[] _registrations;
     private CancellationTokenSource _command = new();
     private Action<PosixSignal>? _diverted;
+    private PosixSignal? _deferred;
 
     public Interrupts() => _registrations =
     [
@@ -45,7 +46,7 @@ internal sealed class Interrupts : IDisposable
         }
     }
 
-    /// <summary>Until it is disposed, signals go there and cancel nothing.</summary>
+    /// <summary>Until it is disposed, signals go there. Only then do they cancel, so that a script does not go on.</summary>
     public IDisposable Divert(Action<PosixSignal> handler)
     {
         lock (_gate)
@@ -63,15 +64,27 @@ internal sealed class Interrupts : IDisposable
     {
         context.Cancel = true;
         Action<PosixSignal>? diverted;
-        CancellationTokenSource command;
         lock (_gate)
-            (diverted, command) = (_diverted, _command);
+        {
+            diverted = _diverted;
+            // Ctrl+C ends less than the others, and does not take their place.
+            if (diverted is not null && _deferred is null or PosixSignal.SIGINT)
+                _deferred = context.Signal;
+        }
         if (diverted is not null)
         {
             diverted(context.Signal);
             return;
         }
-        if (context.Signal != PosixSignal.SIGINT)
+        Cancel(context.Signal);
+    }
+
+    private void Cancel(PosixSignal signal)
+    {
+        CancellationTokenSource command;
+        lock (_gate)
+            command = _command;
+        if (signal != PosixSignal.SIGINT)
             _ending.Cancel();
         command.Cancel();
     }
@@ -80,8 +93,11 @@ internal sealed class Interrupts : IDisposable
     {
         public void Dispose()
         {
+            PosixSignal? deferred;
             lock (interrupts._gate)
-                interrupts._diverted = null;
+                (deferred, interrupts._deferred, interrupts._diverted) = (interrupts._deferred, null, null);
+            if (deferred is { } signal)
+                interrupts.Cancel(signal);
         }
     }
 }

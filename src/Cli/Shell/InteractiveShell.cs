@@ -22,7 +22,7 @@ internal sealed class InteractiveShell(Session session, Printer printer)
         return session.Terminal is { IsInput: true, IsOutput: true } ? TalkAsync() : ReadAsync();
     }
 
-    /// <summary>Each line of the input is a command. Ends with the code of the first that failed.</summary>
+    /// <summary>Each line of the input is a command. Ends with the code of the first that failed, unless a signal ends it.</summary>
     private async Task<int> ReadAsync()
     {
         // The console goes by the locale, which says nothing about a script. What is no UTF-8 is refused with the command that has it.
@@ -37,7 +37,7 @@ internal sealed class InteractiveShell(Session session, Printer printer)
             if (isEnd)
                 break;
         }
-        return first;
+        return session.Interrupts.Token.IsCancellationRequested ? ExitCode.Interrupted : first;
     }
 
     // A read from the input cannot be called off; a signal must not have to wait for it.

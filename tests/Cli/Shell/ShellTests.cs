@@ -58,4 +58,19 @@ public sealed class ShellTests(NodeFixture fixture) : CommandTest(fixture.Node)
         Assert.Equal(0, (await AdvoProcess.RunAsync(With(("LC_ALL", "en_US.ISO-8859-1")), "set a é\n")).Code);
         Assert.Equal("é", await Do("get", "a"));
     }
+
+    [Theory]
+    [InlineData("TERM", "lock job -- sh -c 'echo began >&2; exec sleep 600'", "began")]
+    [InlineData("INT", "lock job -- sh -c 'echo began >&2; exec sleep 600'", "began")]
+    [InlineData("TERM", "watch", "watching")]
+    public async Task A_signal_ends_a_script_and_the_exit_code_tells(string signal, string line, string sign)
+    {
+        await using var advo = Start();
+        await advo.Input.WriteAsync($"set a before\n{line}\nset a after\n");
+        advo.Input.Close();
+        await advo.UntilError(sign);
+        await advo.SendAsync(signal);
+
+        Assert.Equal((130, "before"), ((await advo.WaitAsync()).Code, await Do("get", "a")));
+    }
 }
