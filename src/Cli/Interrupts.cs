@@ -4,10 +4,12 @@ namespace AdvoCache.Cli;
 
 /// <summary>
 /// Turns Ctrl+C, SIGTERM and a lost terminal into cancelled tokens, or hands them to whoever has diverted them.
-/// Invariant: while it lives none of them ends the process by itself, so that locks are freed first.
+/// Invariant: none of them ends the process at once, so that locks are freed first, and none at all while they are diverted.
 /// </summary>
 internal sealed class Interrupts : IDisposable
 {
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _ending = new();
     private readonly PosixSignalRegistration[] _registrations;
@@ -76,7 +78,21 @@ internal sealed class Interrupts : IDisposable
             diverted(context.Signal);
             return;
         }
+        if (context.Signal != PosixSignal.SIGINT)
+            _ = ExitIfStuckAsync();
         Cancel(context.Signal);
+    }
+
+    /// <summary>No token calls off a write into a full pipe, or the opening of one that has no other end.</summary>
+    private async Task ExitIfStuckAsync()
+    {
+        await Task.Delay(Patience, CancellationToken.None);
+        lock (_gate)
+        {
+            if (_diverted is not null)
+                return;
+        }
+        Environment.Exit(ExitCode.Interrupted);
     }
 
     private void Cancel(PosixSignal signal)

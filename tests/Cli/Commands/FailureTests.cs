@@ -154,4 +154,16 @@ public sealed class FailureTests(NodeFixture fixture) : CommandTest(fixture.Node
         Assert.Equal("0", await Do("get", "key"));
         Assert.Equal("1", await Do("get", "key", "--sheet", "other-" + Variables["ADVO_SHEET"]));
     }
+
+    [Fact]
+    public async Task SIGTERM_ends_the_wait_for_a_reader_that_does_not_read()
+    {
+        Assert.Equal(0, (await RunWith(new string('x', 200_000), "set", "key", "-")).Code);
+        var pipe = FileOf("pipe");
+        // Advo itself keeps the pipe open for reading, and all but the first byte stays in it.
+        await using var advo = AdvoProcess.StartInShell(Variables, $"mkfifo {pipe}; head -c 1 {pipe} & exec {AdvoProcess.CommandLine} get key 1<> {pipe}");
+        await advo.UntilOutput("x");
+        await advo.SendAsync("TERM");
+        Assert.Equal(130, (await advo.WaitAsync()).Code);
+    }
 }

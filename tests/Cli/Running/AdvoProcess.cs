@@ -55,6 +55,9 @@ internal sealed class AdvoProcess : IAsyncDisposable
     public static AdvoProcess StartInto(string reader, IReadOnlyDictionary<string, string> variables, params IEnumerable<string> arguments)
         => Start(variables, ["bash", "-c", $"\"$0\" \"$@\" | {reader}; exit ${{PIPESTATUS[0]}}", Host, Program, .. arguments]);
 
+    /// <summary>A line of a shell; with "exec" in it, signals reach advo.</summary>
+    public static AdvoProcess StartInShell(IReadOnlyDictionary<string, string> variables, string line) => Start(variables, ["sh", "-c", line]);
+
     /// <summary>A line of a shell on a terminal: the input is what is typed, the output what the screen shows.</summary>
     public static AdvoProcess StartOnTerminal(IReadOnlyDictionary<string, string> variables, string line)
         => Start(variables, ["script", "--quiet", "--return", "--command", line, "/dev/null"]);
