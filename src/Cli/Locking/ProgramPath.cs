@@ -8,8 +8,10 @@ internal static class ProgramPath
     /// <exception cref="CommandException">There is none of that name.</exception>
     public static string Find(string name)
     {
-        if (OperatingSystem.IsWindows() || name.Contains('/', StringComparison.Ordinal))
+        if (OperatingSystem.IsWindows() || Path.IsPathRooted(name))
             return name;
+        if (name.Contains('/', StringComparison.Ordinal))
+            return Path.Combine(Environment.CurrentDirectory, name);
         foreach (var directory in (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator))
         {
             var path = Path.Combine(directory.Length == 0 ? "." : directory, name);

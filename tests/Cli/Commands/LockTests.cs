@@ -158,4 +158,17 @@ public sealed class LockTests(NodeFixture fixture) : CommandTest(fixture.Node)
         Assert.Equal("--sheet other -- x", await Do("lock", "job", "--", "echo", "--sheet", "other", "--", "x"));
         Assert.Equal("--odd", await Do("lock", "--", "--odd", "printenv", "ADVO_LOCK_NAME"));
     }
+
+    [Fact]
+    public async Task A_relative_path_begins_in_the_working_directory_not_beside_advo()
+    {
+        // In these tests advo runs as "dotnet advo.dll".
+        var program = FileOf("dotnet");
+        await File.WriteAllTextAsync(program, "#!/bin/sh\necho mine\n");
+        File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+
+        await using var advo = AdvoProcess.StartInShell(Variables, $"cd {Path.GetDirectoryName(program)} && {Advo} lock job -- ./dotnet");
+
+        Assert.Equal("mine", (await advo.WaitAsync()).Text);
+    }
 }
