@@ -30,8 +30,8 @@ internal static class ExportCommand
                 throw CommandException.Usage("--with-ttl goes with lines, not with --object");
             var entries = await DumpCommand.EntriesAsync(call, call.Value(prefix));
             entries.Reverse();
-            // Opened by that name, a file behind it would be written from its beginning.
-            var target = call.Value(file) is "/dev/stdout" ? ToOutput : call.Value(file);
+            // Taken for a file, the output would get the report among the entries.
+            var target = call.Value(file) is "/dev/stdout" or "/dev/fd/1" or "/proc/self/fd/1" ? ToOutput : call.Value(file);
             await WriteAsync(call, target, new(call.Value(asObject), call.Value(withTtl)), entries);
             Report(call, target, entries.Count);
             return ExitCode.Fine;
@@ -82,6 +82,9 @@ internal static class ExportCommand
         if (!isDevice && new FileInfo(target) is not { Exists: true, Length: 0 })
             return null;
         var stream = new FileStream(file, FileMode.Open, FileAccess.Write, FileShare.ReadWrite, BufferBytes);
+        // A file behind a descriptor, as with "/dev/fd/3 3>> file", is opened anew and at its beginning.
+        if (stream.CanSeek)
+            stream.Seek(0, SeekOrigin.End);
         if (isDevice || !stream.CanSeek)
             return stream;
         stream.Dispose();

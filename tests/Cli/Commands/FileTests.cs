@@ -203,4 +203,20 @@ public sealed class FileTests(NodeFixture fixture) : CommandTest(fixture.Node)
         AssertOneLine(await Run("import", file), 2, "no UTF-8");
         Assert.Equal("café", await Do("get", "a"));
     }
+
+    [Theory]
+    [InlineData("/dev/fd/1 >>")]
+    [InlineData("/proc/self/fd/1 >>")]
+    [InlineData("/dev/fd/3 3>>")]
+    public async Task An_export_to_a_descriptor_keeps_what_its_file_has(string redirection)
+    {
+        await Do("set", "a", "1");
+        var file = FileOf("file");
+        await File.WriteAllTextAsync(file, "before\n");
+
+        await using var advo = AdvoProcess.StartInShell(Variables, $"{AdvoProcess.CommandLine} export {redirection} {file}");
+
+        Assert.Equal(0, (await advo.WaitAsync()).Code);
+        Assert.Equal("before\n{\"key\":\"a\",\"value\":1}\n", await File.ReadAllTextAsync(file));
+    }
 }
