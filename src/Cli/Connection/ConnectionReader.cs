@@ -79,11 +79,16 @@ internal static class ConnectionReader
                 case "NODES": nodes = value; break;
                 case "SHEET": sheet = value; break;
                 case "PASSWORD": password = value; break;
-                default: throw CommandException.Usage($"{name} has a part \"{key}\" that nobody knows: it has the form {Form}");
+                default: throw CommandException.Usage($"{name} has {UnknownPart(key, text)}: it has the form {Form}");
             }
         }
         return new(name, nodes, sheet, password);
     }
+
+    /// <summary>Where there is a password, the name of the part may be the rest of it.</summary>
+    private static string UnknownPart(string key, string text) => text.Contains("password", StringComparison.OrdinalIgnoreCase)
+        ? "a part that nobody knows (a password with a semicolon stands in quotes)"
+        : $"a part \"{key}\" that nobody knows";
 
     private readonly record struct Written(string Source, string? Nodes, string? Sheet, string? Password);
 }

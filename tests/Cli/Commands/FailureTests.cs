@@ -166,4 +166,12 @@ public sealed class FailureTests(NodeFixture fixture) : CommandTest(fixture.Node
         await advo.SendAsync("TERM");
         Assert.Equal(130, (await advo.WaitAsync()).Code);
     }
+
+    [Fact]
+    public async Task The_rest_of_a_password_with_a_semicolon_is_not_repeated()
+    {
+        var result = await AdvoProcess.RunAsync(With(("ADVO_CONNECTION", "Sheet=x;Password=correct;horse=z")), null, "get", "key");
+        Assert.DoesNotContain("horse", result.Error, StringComparison.Ordinal);
+        AssertOneLine(result, 2, "in quotes");
+    }
 }
