@@ -12,11 +12,12 @@ if (!(Number.isInteger(port) && port >= 0 && port <= 65_535)) {
 
 const server = createServer(async (request, response) => {
     const name = /^\/advocache\/([a-z-]+\.js)$/.exec(request.url ?? '')?.[1];
+    const send = (type, body) => response.writeHead(200, { 'content-type': type }).end(body);
     try {
         if (name)
-            response.writeHead(200, { 'content-type': 'text/javascript' }).end(await readFile(new URL(name, CLIENT)));
+            send('text/javascript', await readFile(new URL(name, CLIENT)));
         else if (request.url?.split('?')[0] === '/')
-            response.writeHead(200, { 'content-type': 'text/html; charset=utf-8' }).end(await readFile(PAGE));
+            send('text/html; charset=utf-8', await readFile(PAGE));
         else
             response.writeHead(404).end();
     } catch {
