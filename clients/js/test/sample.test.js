@@ -46,6 +46,13 @@ test('The only tab of the sample is loaded anew, and shows what it had', async (
     assert.deepEqual(problems, []);
 });
 
+test('The server of the sample outlives a request for a file that is not there', async (t) => {
+    const page = await serveSample(t);
+
+    assert.equal((await fetch(new URL('advocache/nope.js', page))).status, 404);
+    assert.equal((await fetch(page)).status, 200);
+});
+
 /** The address of the page, with a sheet of its own. */
 async function serveSample(t) {
     const serving = spawn(process.execPath, [SERVE, '0'], { stdio: ['ignore', 'pipe', 'inherit'] });
