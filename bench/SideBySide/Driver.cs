@@ -140,7 +140,7 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
     {
         await using var cluster = new AdvoCacheTarget("advocache 3", Program, 3, Placement.Leader, Scratch);
         await using var etcd = new EtcdTarget(Scratch);
-        var targets = await StartInstalledAsync([cluster, etcd]);
+        var targets = await StartWantedAsync([cluster, etcd]);
         new Comparison(targets, _results, Rounds, _meter, Console.WriteLine).Requests([new("get", 64, 1, 100) { Fresh = true }]);
     }
 
@@ -220,14 +220,14 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
             candidates.Add(variant);
         }
         candidates.AddRange([new RedisTarget(wait: false, Scratch), new RedisTarget(wait: true, Scratch), new EtcdTarget(Scratch), new NatsTarget(Scratch)]);
-        var wanted = parsed.GetValue(options.Systems) ?? [];
-        return await StartInstalledAsync(candidates.Where(target => wanted.Length == 0 || wanted.Any(name => target.Name.StartsWith(name, StringComparison.Ordinal))));
+        return await StartWantedAsync(candidates);
     }
 
-    private static async Task<List<Target>> StartInstalledAsync(IEnumerable<Target> candidates)
+    private async Task<List<Target>> StartWantedAsync(IEnumerable<Target> candidates)
     {
+        var wanted = parsed.GetValue(options.Systems) ?? [];
         var targets = new List<Target>();
-        foreach (var target in candidates)
+        foreach (var target in candidates.Where(target => wanted.Length == 0 || wanted.Any(name => target.Name.StartsWith(name, StringComparison.Ordinal))))
         {
             if (target.Missing is { } missing)
             {
