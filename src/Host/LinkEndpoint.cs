@@ -19,11 +19,10 @@ internal static class LinkEndpoint
             context.Response.StatusCode = StatusCodes.Status403Forbidden;
             return;
         }
-        ConnectionLimit.Keep(context);
         using var socket = await context.WebSockets.AcceptWebSocketAsync(
             new WebSocketAcceptContext { KeepAliveInterval = CacheNode.LinkKeepAliveInterval, KeepAliveTimeout = CacheNode.LinkKeepAliveTimeout });
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, stopping);
-        await node.ServeLinkAsync(socket, ended.Token);
+        await node.ServeLinkAsync(socket, proven: () => ConnectionLimit.Keep(context), ended.Token);
     }
 
     /// <summary>Everybody knows the secret that a cluster on one machine derives. But a web page is no node, and for such a cluster neither is another machine.</summary>

@@ -10,7 +10,7 @@ namespace AdvoCache.Host;
 /// </summary>
 internal static class MembersEndpoint
 {
-    private const int MaxBodyBytes = 4096;
+    internal const int MaxBodyBytes = 4096;
     private const string Scheme = "Bearer ";
 
     internal static Task ListAsync(HttpContext context, Settings settings, CacheNode node)
@@ -64,6 +64,8 @@ internal static class MembersEndpoint
 
     private static async Task<string?> ReadBodyAsync(HttpContext context)
     {
+        if (context.Request.ContentLength > MaxBodyBytes)
+            return null;
         var body = new byte[MaxBodyBytes + 1];
         var read = await context.Request.Body.ReadAtLeastAsync(body, body.Length, throwOnEndOfStream: false, context.RequestAborted);
         return read > MaxBodyBytes ? null : Encoding.UTF8.GetString(body, 0, read);

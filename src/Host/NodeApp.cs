@@ -34,13 +34,13 @@ internal static class NodeApp
         builder.Logging.AddNodeConsole(settings);
         builder.Services.AddRoutingCore();
         builder.Services.AddSingleton<IHostLifetime, NoLifetime>();
-        builder.Services.AddSingleton<IConnectionListenerFactory>(new DirectTransport(loops));
+        builder.Services.AddSingleton<IConnectionListenerFactory>(new DirectTransport(loops, new(settings.MaxConnections + ReservedConnections)));
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
         {
-            var limit = new ConnectionLimit(settings.MaxConnections + ReservedConnections);
-            kestrel.ConfigureEndpointDefaults(port => port.Use(limit.ServeAsync));
             kestrel.ListenOn(settings);
             kestrel.AddServerHeader = false;
+            // What no endpoint reads of a body, Kestrel reads on the socket's thread.
+            kestrel.Limits.MaxRequestBodySize = 2 * MembersEndpoint.MaxBodyBytes;
         });
 
         await using var app = builder.Build();

@@ -202,8 +202,8 @@ public sealed partial class CacheNode : IAsyncDisposable
     /// <summary>How long it is to wait for the pong.</summary>
     public static TimeSpan LinkKeepAliveTimeout => LinkSocket.KeepAliveTimeout;
 
-    /// <summary>Serves another node's link; completes when it ends.</summary>
-    public Task ServeLinkAsync(WebSocket webSocket, CancellationToken token) => _linkServer.ServeAsync(webSocket, token);
+    /// <summary>Serves another node's link, and calls <paramref name="proven"/> once that has shown the secret; completes when it ends.</summary>
+    public Task ServeLinkAsync(WebSocket webSocket, Action proven, CancellationToken token) => _linkServer.ServeAsync(webSocket, proven, token);
 
     /// <summary>The leader that this node knows of, if any.</summary>
     public ClusterMember? Leader

@@ -156,7 +156,7 @@ export interface CreateOptions {
     jitter?: boolean | undefined;
     /** How long a caller waits for the one that makes the value, or for a connection; after that it makes its own. Default: 30,000. */
     waitMs?: number | undefined;
-    /** How long the others wait at most for a maker whose process is frozen or has died unnoticed, rounded up to whole seconds. A factory that hangs keeps the lock. Default: 30. */
+    /** How long the others wait at most for a maker whose process is frozen or has died unnoticed, rounded up to whole seconds. A factory that hangs keeps the lock of a missing value. Default: 30. */
     lockTtlSeconds?: number | undefined;
     /** Ends the waiting and the making; the promise is then rejected with the signal's reason. */
     signal?: AbortSignal | undefined;
@@ -343,7 +343,7 @@ export class AdvoCache implements AsyncDisposable, Iterable<[string, any]> {
     on<E extends keyof EventMap>(event: E, listener: (notice: EventMap[E]) => void): () => void;
     off<E extends keyof EventMap>(event: E, listener: (notice: EventMap[E]) => void): void;
 
-    /** Frees the client's locks, waits up to 2 s for the answers to what is under way if it is connected, and says goodbye to the cluster. What is not answered by then fails. */
+    /** Waits up to 2 s for the answers to what is under way if it is connected, frees the client's locks and says goodbye to the cluster. What is not answered by then fails. */
     close(): Promise<void>;
     [Symbol.asyncDispose](): Promise<void>;
 }

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Connections;
 namespace AdvoCache.Host.Sockets;
 
 /// <summary>Accepts connections of <see cref="DirectTransport"/>. A connection that fails while it is accepted ends no other.</summary>
-internal sealed class DirectListener(Socket socket, EventLoops loops) : IConnectionListener
+internal sealed class DirectListener(Socket socket, EventLoops loops, ConnectionLimit limit) : IConnectionListener
 {
     /// <summary>While the process has no file descriptor left, accepting again at once would only burn a processor.</summary>
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromMilliseconds(10);
@@ -22,7 +22,9 @@ internal sealed class DirectListener(Socket socket, EventLoops loops) : IConnect
             {
                 accepted = await socket.AcceptAsync(cancellationToken);
                 accepted.NoDelay = true;
-                return new DirectConnection(accepted, loops);
+                var connection = new DirectConnection(accepted, loops);
+                if (limit.TryAdmit(connection))
+                    return connection;
             }
             catch (ObjectDisposedException)
             {

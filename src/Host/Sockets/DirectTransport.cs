@@ -10,7 +10,7 @@ namespace AdvoCache.Host.Sockets;
 /// Kestrel's way to the network, without its buffers between: what is written goes to the socket at once and on the same thread. Kestrel's
 /// own transport hands every read and write from thread to thread, which costs more than the read or write.
 /// </summary>
-internal sealed class DirectTransport(EventLoops loops) : IConnectionListenerFactory, IConnectionListenerFactorySelector
+internal sealed class DirectTransport(EventLoops loops, ConnectionLimit limit) : IConnectionListenerFactory, IConnectionListenerFactorySelector
 {
     private const int Backlog = 512;
 
@@ -23,7 +23,7 @@ internal sealed class DirectTransport(EventLoops loops) : IConnectionListenerFac
         {
             var socket = SocketTransportOptions.CreateDefaultBoundListenSocket(endpoint);
             socket.Listen(Backlog);
-            return ValueTask.FromResult<IConnectionListener>(new DirectListener(socket, loops));
+            return ValueTask.FromResult<IConnectionListener>(new DirectListener(socket, loops, limit));
         }
         catch (SocketException inUse) when (inUse.SocketErrorCode == SocketError.AddressAlreadyInUse)
         {

@@ -10,7 +10,7 @@ internal sealed class LinkServer(RaftPeers peers, Func<LeaderTerm?> leading, Joi
 
     private readonly RecentLines _said = new();
 
-    internal async Task ServeAsync(WebSocket webSocket, CancellationToken stopping)
+    internal async Task ServeAsync(WebSocket webSocket, Action proven, CancellationToken stopping)
     {
         using var link = new LinkSocket(webSocket);
         try
@@ -22,6 +22,7 @@ internal sealed class LinkServer(RaftPeers peers, Func<LeaderTerm?> leading, Joi
                 await link.CloseAsync("wrong secret");
                 return;
             }
+            proven();
             if (RefusalOf(other) is { } refusal)
             {
                 Say(other.Name, refusal);

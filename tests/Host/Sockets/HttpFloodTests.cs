@@ -27,6 +27,19 @@ public sealed class HttpFloodTests : IDisposable
         Assert.False(floods.IsCompleted);
     }
 
+    [Fact]
+    public async Task A_long_body_is_not_read_to_its_end()
+    {
+        using var node = new HostProcess([], "--port", "127.0.0.1:0");
+        using var connection = new TcpClient("127.0.0.1", await node.PortAsync());
+        var chunks = string.Concat(Enumerable.Repeat("1\r\nx\r\n", 3000));
+
+        await connection.GetStream().WriteAsync(Encoding.ASCII.GetBytes($"{Request}Transfer-Encoding: chunked\r\n\r\n{chunks}0\r\n\r\n"));
+
+        // It is closed or reset. Otherwise it would stay open for the next request.
+        await Task.WhenAny(connection.GetStream().CopyToAsync(Stream.Null)).WaitAsync(Eventually.DefaultTimeout);
+    }
+
     public void Dispose() => _flooders.ForEach(static flooder => flooder.Dispose());
 
     /// <summary>A connection that the node has begun to read from.</summary>
