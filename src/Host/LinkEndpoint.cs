@@ -28,7 +28,7 @@ internal static class LinkEndpoint
     /// <summary>Everybody knows the secret that a cluster on one machine derives. But a web page is no node, and for such a cluster neither is another machine.</summary>
     internal static bool MayBeNode(HttpContext context, Settings settings)
         => context.Request.Headers.Origin.Count == 0
-            && (IsOfThisMachine(context.Connection) || !settings.ClusterSecret.IsDerived || settings.Members.Any(static member => !member.IsLoopback));
+            && (IsOfThisMachine(context.Connection) || !settings.ClusterSecret.IsDerived || settings.SpansMachines);
 
     private static bool IsOfThisMachine(ConnectionInfo connection)
         => connection.RemoteIpAddress is { } remote && (IPAddress.IsLoopback(remote) || remote.Equals(connection.LocalIpAddress));

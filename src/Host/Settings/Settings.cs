@@ -87,4 +87,7 @@ public sealed record Settings
         get => field.IsSet || Members.Count == 1 ? field : Secret.DerivedFrom(Members);
         init;
     } = Secret.Unset;
+
+    /// <summary>Whether a member has a Raft address that is not loopback.</summary>
+    internal bool SpansMachines => Members.Any(static member => !member.IsLoopback);
 }

@@ -78,7 +78,7 @@ public static class SettingsLoader
 
     private static IEnumerable<string> WarningsAboutSafety(Settings settings)
     {
-        if (settings.ClusterSecret.IsDerived && settings.Members.Any(member => !member.IsLoopback))
+        if (settings.ClusterSecret.IsDerived && settings.SpansMachines)
         {
             yield return "ADVO_CLUSTER_SECRET is not set and the members are on more than one machine: whoever knows ADVO_MEMBERS can pass for a node;"
                 + $" set the same secret of at least {Secret.MinimumLength} characters on every node";
