@@ -70,7 +70,7 @@ internal sealed class Results
     internal string ToMarkdown(string arguments)
     {
         var text = new StringBuilder();
-        text.Append(CultureInfo.InvariantCulture, $"# Side by side\n\n{MachineLine.Read()}. Medians; {arguments}.\n\n");
+        text.Append(CultureInfo.InvariantCulture, $"# Side by side\n\n{MachineLine.Read()}. Peers installed: {PeersLine.Read()}. Medians; {arguments}.\n\n");
         if (TargetsTable.Of(this) is { Length: > 0 } targets)
             text.Append(targets).Append('\n');
         foreach (var work in _samples.Select(static sample => sample.Work).Distinct())

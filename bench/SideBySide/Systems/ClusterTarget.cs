@@ -27,8 +27,12 @@ internal abstract class ClusterTarget(string name, int nodes, string scratch) : 
 
     internal override void KillLeader() => Servers[Leader].Kill();
 
+    internal override void FreezeLeader() => Servers[Leader].Freeze();
+
     internal override async Task MendAsync()
     {
+        // One that woke instead would for a moment say that it still leads.
+        KillLeader();
         for (var node = 0; node < nodes; node++)
         {
             if (!Servers[node].IsRunning)

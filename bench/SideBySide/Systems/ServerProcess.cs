@@ -56,6 +56,13 @@ internal sealed class ServerProcess : IDisposable
         _process.WaitForExit(TimeSpan.FromSeconds(20));
     }
 
+    /// <summary>Returns when all its threads stand still.</summary>
+    internal void Freeze()
+    {
+        Tests.Support.Signals.Send(Id, Tests.Support.Signals.Stop);
+        SpinWait.SpinUntil(() => Tests.Support.Signals.IsStopped(Id));
+    }
+
     internal void Kill()
     {
         _process.Kill();

@@ -40,7 +40,10 @@ internal abstract class Target(string name, string scratch) : IAsyncDisposable
     /// <summary>Kills what leads, with signal 9.</summary>
     internal virtual void KillLeader() => throw new NotSupportedException();
 
-    /// <summary>Starts again what was killed, and returns when all is well.</summary>
+    /// <summary>Stops what leads, with SIGSTOP.</summary>
+    internal virtual void FreezeLeader() => throw new NotSupportedException();
+
+    /// <summary>Starts again what was killed or frozen, and returns when all is well.</summary>
     internal virtual Task MendAsync() => throw new NotSupportedException();
 
     /// <summary>Of the server that has most.</summary>

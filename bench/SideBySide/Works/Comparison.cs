@@ -38,26 +38,27 @@ internal sealed class Comparison(IReadOnlyList<Target> targets, Results results,
     internal async Task FailoverAsync()
     {
         Target[] whole = [.. targets.Where(FailoverWork.Suits)];
-        for (var round = 1; round <= rounds; round++)
+        foreach (var (round, work) in Enumerable.Range(1, rounds).SelectMany(static round => FailoverWork.All.Select(work => (round, work))))
         {
             List<Target> broken = [];
             foreach (var target in whole)
             {
-                results.Add(FailoverWork.Measure(target));
+                results.Add(work.Measure(target));
                 try
                 {
                     await target.MendAsync();
                 }
                 catch (TimeoutException) when (target is not AdvoCacheTarget)
                 {
-                    results.Remark(FailoverWork.Name, $"{target.Name} was not whole again after kill {round} of {rounds}, and has no more rounds.");
+                    results.Remark(work.Name, $"{target.Name} was not whole again after round {round} of {rounds}, and has no more failovers.");
                     broken.Add(target);
                 }
             }
             whole = [.. whole.Except(broken)];
             _order.Shuffle(whole);
         }
-        note(results.Table(FailoverWork.Name));
+        foreach (var work in FailoverWork.All)
+            note(results.Table(work.Name));
     }
 
     /// <summary>Of what the target did just before: half of what it did minutes ago may be all that it does now, or a quarter.</summary>

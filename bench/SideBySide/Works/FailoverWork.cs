@@ -4,19 +4,22 @@ using AdvoCache.Bench.Systems;
 
 namespace AdvoCache.Bench.Works;
 
-/// <summary>The leader is killed while a client of another node writes: how long until a write that was asked after the kill is acknowledged.</summary>
-internal static class FailoverWork
+/// <summary>The leader fails while a client of another node writes: how long until a write that was asked afterwards is acknowledged.</summary>
+internal sealed class FailoverWork(string name, Action<Target> fail)
 {
-    internal const string Name = "failover";
+    /// <summary>A killed leader's sockets are closed. A frozen one is only silent, like one whose machine is gone.</summary>
+    internal static readonly FailoverWork[] All = [new("failover", static target => target.KillLeader()), new("failover, frozen", static target => target.FreezeLeader())];
 
     private const double WritesPerSecond = 200;
     private const int ValueBytes = 100;
     private static readonly TimeSpan Before = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
 
+    internal string Name => name;
+
     internal static bool Suits(Target target) => target.Does(Feature.Failover);
 
-    internal static Sample Measure(Target target)
+    internal Sample Measure(Target target)
     {
         var relay = new RelayLoad();
         using var run = new LoadRun();
@@ -25,8 +28,8 @@ internal static class FailoverWork
         var watch = new Watch(new SteadyLoop(run, new RequestMix(100, 100, 1), new Payload(ValueBytes), WritesPerSecond));
         relay.To = watch;
         run.Run(relay, Before);
-        watch.KilledAt = Stopwatch.GetTimestamp();
-        target.KillLeader();
+        watch.FailedAt = Stopwatch.GetTimestamp();
+        fail(target);
         run.Run(relay, Limit, () => watch.Recovered is not null);
         var milliseconds = (watch.Recovered ?? Limit).TotalMilliseconds;
         return new(Name, target.Name, 1000 / milliseconds, milliseconds, milliseconds, 0, 0, 0);
@@ -34,7 +37,7 @@ internal static class FailoverWork
 
     private sealed class Watch(SteadyLoop load) : ILoad
     {
-        internal long KilledAt { get; set; }
+        internal long FailedAt { get; set; }
 
         internal TimeSpan? Recovered { get; private set; }
 
@@ -43,8 +46,8 @@ internal static class FailoverWork
         public void Answered(Connection connection, long ticks, bool succeeded)
         {
             var now = connection.ReceivedAt;
-            if (succeeded && KilledAt > 0 && now - ticks > KilledAt)
-                Recovered ??= Stopwatch.GetElapsedTime(KilledAt, now);
+            if (succeeded && FailedAt > 0 && now - ticks > FailedAt)
+                Recovered ??= Stopwatch.GetElapsedTime(FailedAt, now);
         }
 
         public void Heard(Connection connection, ReadOnlySpan<byte> message)
