@@ -135,7 +135,7 @@ public sealed partial class AdvoCacheClient
         creation.TakeTurn();
         try
         {
-            return TryGet(key, type, out var value) ? value : await ReadOrMakeAsync(key, factory, type, options, held, token).ConfigureAwait(false);
+            return TryGet(key, type, out var value) ? value : await ReadOrMakeAsync(key, MakeOrStepAsideAsync, type, options, held, token).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is not OperationCanceledException)
         {
@@ -146,6 +146,20 @@ public sealed partial class AdvoCacheClient
         {
             if (held is not null)
                 await held.DisposeAsync().ConfigureAwait(false);
+        }
+
+        // A factory that another's value has overtaken may hang for good: who misses the key next time is not to wait for it.
+        async Task<T> MakeOrStepAsideAsync(CancellationToken ending)
+        {
+            using var another = _watch.WaitFor(key);
+            var making = factory(ending);
+            if (await Task.WhenAny(making, another.Appears).ConfigureAwait(false) != making)
+            {
+                _creating.TryRemove(new(key, creation));
+                if (held is not null)
+                    await held.DisposeAsync().ConfigureAwait(false);
+            }
+            return await making.ConfigureAwait(false);
         }
     }
 
@@ -179,17 +193,22 @@ public sealed partial class AdvoCacheClient
     private async Task<T?> ReadOrMakeAsync<T>(
         string key, Func<CancellationToken, Task<T>> factory, JsonTypeInfo<T> type, CreateOptions options, HeldLock? held, CancellationToken token)
     {
+        // The maker before may be ahead of the local copy, which may not be loaded yet. Where the lock came from, this client finds a node too.
+        if ((held is not null || State == ConnectionState.Connected) && await FetchUnlessAwayAsync(key, token).ConfigureAwait(false) is { } known)
+            return ValueOf(known, type);
+        return await MakeAsync(key, replaced: 0, factory, type, options, held, token).ConfigureAwait(false);
+    }
+
+    private async Task<ServerValue?> FetchUnlessAwayAsync(string key, CancellationToken token)
+    {
         try
         {
-            // The maker before may be ahead of the local copy, which may not be loaded yet. Where the lock came from, this client finds a node too.
-            if ((held is not null || State == ConnectionState.Connected) && await FetchAsync(key, token).ConfigureAwait(false) is { } known)
-                return ValueOf(known, type);
+            return await FetchAsync(key, token).ConfigureAwait(false);
         }
         catch (AdvoCacheException away) when (IsAway(away))
         {
-            // Then this caller makes its own.
+            return null;
         }
-        return await MakeAsync(key, replaced: 0, factory, type, options, held, token).ConfigureAwait(false);
     }
 
     private static T? ValueOf<T>(ServerValue known, JsonTypeInfo<T> type)
@@ -220,13 +239,10 @@ public sealed partial class AdvoCacheClient
         {
             // Whether it is kept is seen by who asks next. This caller has its value.
         }
-        catch (AdvoCacheException late) when (late.Code == ErrorCode.StaleFence)
+        catch (AdvoCacheException late) when (late.Code is ErrorCode.VersionMismatch or ErrorCode.StaleFence)
         {
-            // It took longer than the lock lived; somebody else makes the value that all will see. This caller has its own.
-        }
-        catch (AdvoCacheException newer) when (newer.Code == ErrorCode.VersionMismatch)
-        {
-            if (await FetchAsync(key, token).ConfigureAwait(false) is { } known)
+            // Somebody else has made the value that all see, or is about to.
+            if (await FetchUnlessAwayAsync(key, token).ConfigureAwait(false) is { } known)
                 return ValueOf(known, type);
         }
         return value;

@@ -43,8 +43,10 @@ export class Creations {
     /** The local copy has a value for the key now. */
     appeared(key) {
         const creation = this.#creating.get(key);
-        if (creation)
+        if (creation) {
             creation.hasAppeared = true;
+            creation.stepAside?.();
+        }
         this.#watching.get(key)?.resolve();
         this.#watching.delete(key);
     }
@@ -118,8 +120,10 @@ export class Creations {
         try {
             return creation.value = await creation.making;
         } finally {
-            this.#creating.delete(key);
-            this.#watching.delete(key);
+            if (this.#creating.get(key) === creation) {
+                this.#creating.delete(key);
+                this.#watching.delete(key);
+            }
             unlink();
         }
     }
@@ -129,7 +133,7 @@ export class Creations {
         const forget = onAbort(signal, () => leaving.abort(signal.reason));
         const locking = this.#client.lock(CREATING_LOCK + key, { ttlSeconds: how.lockTtlSeconds, waitMs: how.waitMs, signal: leaving.signal });
         this.#beginWithoutCluster(creation, how.waitMs, leaving.signal);
-        const asking = unlessAborted(Promise.race([this.#ask(key, locking), creation.beginning]), signal);
+        const asking = unlessAborted(Promise.race([this.#ask(key, locking).catch(ignoreUnavailable), creation.beginning]), signal);
         try {
             const appeared = await Promise.race([asking.then(() => false), this.#appearance(key).then(() => true)]);
             if (appeared && this.#client.has(key))
@@ -138,7 +142,7 @@ export class Creations {
             if (known)
                 return known.value;
             creation.begin();
-            return await this.#make(key, 0, factory, how, held, signal);
+            return await this.#make(key, 0, () => this.#makeOrStepAside(key, factory, creation, locking, signal), how, held, signal);
         } finally {
             forget();
             leaving.abort();
@@ -146,17 +150,24 @@ export class Creations {
         }
     }
 
-    /** The lock, and what the cluster has: the maker before may be ahead of the local copy. Undefined: it cannot be asked. */
-    async #ask(key, locking) {
+    /** A factory that another's value has overtaken may hang for good: who misses the key next time is not to wait for it. */
+    async #makeOrStepAside(key, factory, creation, locking, signal) {
+        creation.stepAside = () => {
+            this.#creating.delete(key);
+            letGo(locking);
+        };
         try {
-            // Null after a wait in vain: the other maker hangs, so this caller makes its own.
-            const held = await locking;
-            return { held, known: await this.#client.fetch(key) };
-        } catch (failure) {
-            if (codeOf(failure) !== 'unavailable')
-                throw failure;
-            return undefined;
+            return await factory(signal);
+        } finally {
+            creation.stepAside = undefined;
         }
+    }
+
+    /** The lock, and what the cluster has: the maker before may be ahead of the local copy. */
+    async #ask(key, locking) {
+        // Null after a wait in vain: the other maker hangs, so this caller makes its own.
+        const held = await locking;
+        return { held, known: await this.#client.fetch(key) };
     }
 
     /** A caller waits for the cluster for no longer than for another maker. */
@@ -189,13 +200,12 @@ export class Creations {
                 await unlessAborted(this.#client.set(key + FRESH_MARK, true, fresh), signal).catch(() => {});
         } catch (failure) {
             const code = codeOf(failure);
-            if (code === 'version_mismatch') {
-                const newer = await unlessAborted(this.#client.fetch(key), signal);
+            // Somebody else has made the value that all see, or is about to.
+            if (code === 'version_mismatch' || code === 'stale_fence') {
+                const newer = await unlessAborted(this.#client.fetch(key).catch(ignoreUnavailable), signal);
                 return newer ? newer.value : value;
             }
-            // It took longer than the lock lived; somebody else makes the value that all will see. Or the cluster cannot be reached any more. This caller has its own.
-            if (code !== 'stale_fence' && code !== 'unavailable')
-                throw failure;
+            ignoreUnavailable(failure);
         }
         return value;
     }
@@ -253,6 +263,12 @@ const withOneJitter = (how) => how.jitter && how.staleForSeconds > 0
     : how;
 
 const codeOf = (failure) => failure instanceof AdvoCacheError ? failure.code : undefined;
+
+/** Without the cluster a caller has its own value. */
+function ignoreUnavailable(failure) {
+    if (codeOf(failure) !== 'unavailable')
+        throw failure;
+}
 
 /** Whether it was had or not does not matter any more, but it must not be kept. Nobody waits for that. */
 function letGo(locking) {

@@ -8,6 +8,8 @@ export class Creation {
     value;
     /** The local copy has had the key meanwhile. Who misses it after that comes behind its deletion, and must not take what was made. */
     hasAppeared = false;
+    /** @type {(() => void) | undefined} while the factory runs: leaves the key and its lock to others */
+    stepAside;
     #beginning = deferred();
     #beganAt;
 

@@ -156,7 +156,7 @@ export interface CreateOptions {
     jitter?: boolean | undefined;
     /** How long a caller waits for the one that makes the value, or for a connection; after that it makes its own. Default: 30,000. */
     waitMs?: number | undefined;
-    /** How long the others wait at most for a maker whose process is frozen or has died unnoticed, rounded up to whole seconds. A factory that hangs keeps the lock of a missing value. Default: 30. */
+    /** How long the others wait at most for a maker whose process is frozen or has died unnoticed, rounded up to whole seconds. A factory that hangs keeps the lock until another has made the value. Default: 30. */
     lockTtlSeconds?: number | undefined;
     /** Ends the waiting and the making; the promise is then rejected with the signal's reason. */
     signal?: AbortSignal | undefined;

@@ -194,6 +194,21 @@ test('A maker of the same process that hangs is not waited for longer either', a
     assert.equal(await hanging, 'mine');
 });
 
+test('A maker that hangs is not waited for again once another has made the value', async (t) => {
+    const [one, other] = await connectAll(t, cluster.nodes.slice(0, 2), newSheet());
+    const { hanging, finish } = await hang(one);
+    await other.getOrCreate('k', () => 'first', { waitMs: 0 });
+    await until('it has it', () => one.has('k'));
+    await one.delete('k');
+
+    assert.equal(await one.getOrCreate('k', () => 'second', { signal: AbortSignal.timeout(10_000) }), 'second');
+
+    await one.delete('k');
+    finish('late');
+    assert.equal(await hanging, 'late');
+    assert.equal(await other.fetch('k'), undefined);
+});
+
 test('A refresh that hangs keeps the others from it for a while only', async (t) => {
     const [one, other] = await connectAll(t, cluster.nodes.slice(0, 2), newSheet());
     await one.set('k', 'stale');

@@ -22,7 +22,7 @@ public sealed record CreateOptions
     /// <summary>How long a caller waits for the cluster or a maker in another process, and then for a factory of this one; after that it makes its own. Default: 30 s.</summary>
     public TimeSpan WaitForOthers { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>How long the others wait at most for a maker whose process is frozen or has died unnoticed. A factory that hangs keeps the lock of a missing value. Default: 30 s.</summary>
+    /// <summary>How long the others wait at most for a maker whose process is frozen or has died unnoticed. A factory that hangs keeps the lock until another has made the value. Default: 30 s.</summary>
     public TimeSpan LockTimeToLive { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>The server would draw one for a value and another for its mark, which might then outlive it.</summary>

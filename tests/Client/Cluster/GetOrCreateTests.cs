@@ -279,6 +279,29 @@ public sealed class GetOrCreateTests(SingleNodeFixture fixture) : ClientTest, IC
     }
 
     [Fact]
+    public async Task A_factory_that_hangs_is_not_waited_for_again_once_another_has_made_the_value()
+    {
+        await using var client = await Connect(fixture.Node, NewSheet());
+        var (begun, end) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), new TaskCompletionSource<string>());
+        var hanging = client.GetOrCreateAsync("k", _ =>
+        {
+            begun.SetResult();
+            return end.Task;
+        });
+        await begun.Task;
+        await client.GetOrCreateAsync("k", static _ => Task.FromResult("first"), new() { WaitForOthers = TimeSpan.Zero });
+        await Eventually.Until("the lock is free", async () => (await client.LocksAsync()).Count == 0);
+        await client.DeleteAsync("k");
+
+        Assert.Equal("second", await client.GetOrCreateAsync("k", static _ => Task.FromResult("second")).WaitAsync(TimeSpan.FromSeconds(10)));
+
+        await client.DeleteAsync("k");
+        end.SetResult("late");
+        Assert.Equal("late", await hanging);
+        Assert.Null(await client.FetchAsync("k"));
+    }
+
+    [Fact]
     public async Task A_refresh_that_hangs_keeps_the_others_from_it_for_a_while_only()
     {
         var sheet = NewSheet();
