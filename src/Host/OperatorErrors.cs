@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using AdvoCache.Log;
 using Microsoft.AspNetCore.Connections;
@@ -44,8 +45,12 @@ internal static class OperatorErrors
             + $" {settings.HttpPort} or {settings.RaftEndPoint.Port} (ports below 1024 are reserved for root)",
         SocketError.AddressNotAvailable => $"ADVO_PORT or ADVO_RAFT_BIND: this machine has no address"
             + $" {settings.HttpEndPoint.Address} or {settings.RaftEndPoint.Address}",
+        SocketError.InvalidArgument when LacksZone(settings.HttpEndPoint.Address) || LacksZone(settings.RaftEndPoint.Address) =>
+            "ADVO_PORT or ADVO_RAFT_BIND: a link-local address needs its interface, as in fe80::1%eth0",
         _ => null,
     };
+
+    private static bool LacksZone(IPAddress address) => address.IsIPv6LinkLocal && address.ScopeId == 0;
 
     private static string RaftVariable(Settings settings) => settings.RaftPort is null ? "ADVO_MEMBERS" : "ADVO_RAFT_PORT";
 

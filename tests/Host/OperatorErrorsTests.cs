@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
 
@@ -20,6 +21,15 @@ public class OperatorErrorsTests
 
         Assert.Equal("ADVO_MEMBERS: Raft port 9081 is already in use", OperatorErrors.Explain(inUse, Node));
         Assert.Equal("ADVO_RAFT_PORT: Raft port 9082 is already in use", OperatorErrors.Explain(inUse, Node with { RaftPort = 9082 }));
+    }
+
+    [Fact]
+    public void A_link_local_address_without_its_interface_is_explained()
+    {
+        var invalid = new SocketException((int)SocketError.InvalidArgument);
+
+        Assert.Contains("needs its interface", OperatorErrors.Explain(invalid, Node with { RaftBind = IPAddress.Parse("fe80::1") }), StringComparison.Ordinal);
+        Assert.Null(OperatorErrors.Explain(invalid, Node));
     }
 
     [Fact]

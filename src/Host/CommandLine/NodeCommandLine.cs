@@ -65,7 +65,7 @@ internal static class NodeCommandLine
         }
     }
 
-    /// <summary>The library's own list, but for words it does not know: beside a misspelt option such a word may be the secret meant for it.</summary>
+    /// <summary>The library's own list, but for words it does not know: behind an option such a word may be a secret, or part of one.</summary>
     private static IEnumerable<string> Problems(ParseResult parsed)
     {
         var command = parsed.CommandResult.Command;
@@ -73,10 +73,11 @@ internal static class NodeCommandLine
         var misspelt = parsed.UnmatchedTokens.Where(token => token.StartsWith('-')).Select(token => token.Split('=', ':')[0]).ToList();
         foreach (var option in misspelt)
             yield return $"{option} is not an option: the nearest is {NearestName.Of(option, known)} (--help lists them all)";
-        if (misspelt.Count == 0)
+        if (misspelt.Count == 0 && parsed.UnmatchedTokens is [var word, ..])
         {
-            foreach (var word in parsed.UnmatchedTokens)
-                yield return $"\"{word}\" is not a command (--help lists them all)";
+            yield return parsed.Tokens.TakeWhile(token => token.Value != word).LastOrDefault(token => token.Type == TokenType.Option) is { } before
+                ? $"a word behind {before.Value} is neither its value nor a command (a value with blanks needs quotes)"
+                : $"\"{word}\" is not a command (--help lists them all)";
         }
         foreach (var problem in parsed.Errors.Where(problem => problem.SymbolResult is not CommandResult))
             yield return problem.Message;

@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace AdvoCache.Host.CommandLine;
 
 /// <summary>
-/// Turns Ctrl+C and SIGTERM into a cancelled token.
-/// Invariant: while it lives neither signal ends the process by itself, so that a node can close its log and say goodbye.
+/// Turns Ctrl+C, SIGTERM and SIGHUP into a cancelled token.
+/// Invariant: while it lives none of them ends the process by itself, so that a node can close its log and say goodbye.
 /// </summary>
 internal sealed class StopSignals : IDisposable
 {
@@ -15,6 +15,7 @@ internal sealed class StopSignals : IDisposable
     [
         PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop),
         PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop),
+        PosixSignalRegistration.Create(PosixSignal.SIGHUP, Stop),
     ];
 
     public CancellationToken Token => _stopping.Token;

@@ -40,6 +40,7 @@ public class NodeCommandLineTests
     [InlineData("--base-port=\"64534\": must be a whole number from 1 to 64533", "cluster", "--base-port", "64534")]
     [InlineData("--cluster-secret before cluster would not reach its nodes (cluster --help says what does)", "--cluster-secret", "hunter2-hunter2-hunter2", "cluster")]
     [InlineData("--admin-tokn is not an option: the nearest is --admin-token (--help lists them all)", "--admin-tokn:hunter2")]
+    [InlineData("a word behind --admin-token is neither its value nor a command (a value with blanks needs quotes)", "--admin-token", "correct", "horse", "battery")]
     public async Task A_command_line_that_makes_no_sense_is_one_line(string line, params string[] arguments)
     {
         var (exitCode, error) = await HostProcess.RunAsync(arguments);
