@@ -85,7 +85,7 @@ public sealed partial class AdvoCacheDistributedCache
     private bool Peek(string key, out Envelope envelope, out ReadOnlyMemory<byte> stored)
     {
         envelope = default;
-        if (!_client.TryGetRaw(KeyOf(key), out stored))
+        if (!_client.TryGetRaw(KeyOf(key), out stored) || Superseded?.Contains(stored) is true)
             return false;
         if (!Envelope.TryRead(stored.Span, out envelope))
         {

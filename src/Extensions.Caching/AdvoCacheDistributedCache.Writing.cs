@@ -56,6 +56,7 @@ public sealed partial class AdvoCacheDistributedCache
     public Task RemoveAsync(string key, CancellationToken token = default)
     {
         ArgumentNullException.ThrowIfNull(key);
+        Superseded?.Add(KeyOf(key));
         return token.IsCancellationRequested ? Task.FromCanceled(token) : _client.DeleteAsync(KeyOf(key), token: token);
     }
 
@@ -63,6 +64,7 @@ public sealed partial class AdvoCacheDistributedCache
     {
         try
         {
+            Superseded?.Add(KeyOf(key));
             var writing = BeginWrite(key, value, options, token);
             return WriteFailed is null ? writing : TellOfFailureAsync(key, writing);
         }

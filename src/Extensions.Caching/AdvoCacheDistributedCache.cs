@@ -43,6 +43,9 @@ public sealed partial class AdvoCacheDistributedCache : IBufferDistributedCache,
     /// <summary>Told of the key of each write that failed, was refused or was cancelled.</summary>
     internal Action<string>? WriteFailed { get; init; }
 
+    /// <summary>Null: a value whose write or removal failed is read on.</summary>
+    internal SupersededValues? Superseded { get; init; }
+
     private long Now => _options.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>Ends what is planned for sliding expirations. The client is left alone.</summary>

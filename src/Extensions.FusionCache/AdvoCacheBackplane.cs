@@ -13,15 +13,20 @@ namespace AdvoCache.Extensions.FusionCache;
 /// </summary>
 /// <remarks>
 /// After a reconnect the client hears what it missed, messages in between included, or else gets the whole sheet and tells of what is different in it: then the last message of
-/// each process on each key. FusionCache compares the times of messages and entries, so hearing one twice does no harm. Only the last counts for it.
+/// each process on each key. FusionCache compares the times of messages and entries, so hearing one twice does no harm. Those of tags it does not compare; see <see cref="TagRemovals"/>.
 /// </remarks>
 public sealed class AdvoCacheBackplane : IFusionCacheBackplane
 {
+    private static readonly TimeSpan LastWords = TimeSpan.FromSeconds(2);
+
     private readonly AdvoCacheClient _client;
     private readonly AdvoCacheFusionOptions _options;
     private readonly ILogger _logger;
     private readonly Lock _gate = new();
     private Subscription? _subscription;
+
+    /// <summary>The latest message, which is answered behind all before it.</summary>
+    private Task _publishing = Task.CompletedTask;
 
     /// <summary>Sends and hears by way of a client, which stays the caller's to dispose. Each FusionCache needs a backplane of its own.</summary>
     public AdvoCacheBackplane(AdvoCacheClient client, AdvoCacheFusionOptions? options = null, ILogger<AdvoCacheBackplane>? logger = null)
@@ -42,7 +47,7 @@ public sealed class AdvoCacheBackplane : IFusionCacheBackplane
             throw new ArgumentException("A subscription needs the name of a channel, a handler of connections and one of messages.", nameof(options));
         Unsubscribe();
         var subscription = new Subscription(
-            Names.Messages(_options, options.ChannelName), options.CacheInstanceId, options.ConnectHandler, options.IncomingMessageHandler, _logger);
+            Names.Messages(_options, options.ChannelName), options.CacheInstanceId, options.ConnectHandler, options.IncomingMessageHandler, _options, _logger);
         lock (_gate)
             _subscription = subscription;
         _client.Changed += subscription.Changed;
@@ -59,8 +64,11 @@ public sealed class AdvoCacheBackplane : IFusionCacheBackplane
         return default;
     }
 
-    /// <summary>Hears no more messages.</summary>
-    public void Unsubscribe()
+    /// <summary>Hears no more messages, and blocks until those on their way are committed, for two seconds at most.</summary>
+    public void Unsubscribe() => UnsubscribeAsync().AsTask().GetAwaiter().GetResult();
+
+    /// <summary>Hears no more messages, and completes when those on their way are committed, after two seconds at most.</summary>
+    public async ValueTask UnsubscribeAsync()
     {
         Subscription? subscription;
         lock (_gate)
@@ -69,13 +77,8 @@ public sealed class AdvoCacheBackplane : IFusionCacheBackplane
             return;
         _client.Changed -= subscription.Changed;
         _client.StateChanged -= subscription.StateChanged;
-    }
-
-    /// <summary>Hears no more messages.</summary>
-    public ValueTask UnsubscribeAsync()
-    {
-        Unsubscribe();
-        return default;
+        // FusionCache does not await them, and the client is disposed next.
+        await _publishing.WaitAsync(LastWords).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <summary>Sends a message, and completes when it is committed.</summary>
@@ -89,7 +92,12 @@ public sealed class AdvoCacheBackplane : IFusionCacheBackplane
             subscription = _subscription;
         if (subscription is null)
             throw new InvalidOperationException("The backplane has no channel before it is subscribed to.");
-        await _client.SetRawAsync(subscription.Prefix + Names.Message(message.SourceId ?? "", message.CacheKey ?? ""), MessageJson.Write(message), new() { TimeToLive = _options.MessageLifetime }, token).ConfigureAwait(false);
+        subscription.Sending(message);
+        var (key, json) = (subscription.Prefix + Names.Message(message.SourceId ?? "", message.CacheKey ?? ""), MessageJson.Write(message));
+        Task publishing;
+        lock (_gate)
+            _publishing = publishing = _client.SetRawAsync(key, json, new() { TimeToLive = _options.MessageLifetime }, token);
+        await publishing.ConfigureAwait(false);
     }
 
     /// <summary>Sends a message, and blocks until it is committed.</summary>
@@ -100,8 +108,9 @@ public sealed class AdvoCacheBackplane : IFusionCacheBackplane
 
     /// <summary>One FusionCache that listens. The client calls a handler for one change after the other, so messages come in the order of the log.</summary>
     private sealed class Subscription(
-        string prefix, string instanceId, Action<BackplaneConnectionInfo> connected, Action<BackplaneMessage> heard, ILogger logger)
+        string prefix, string instanceId, Action<BackplaneConnectionInfo> connected, Action<BackplaneMessage> heard, AdvoCacheFusionOptions options, ILogger logger)
     {
+        private readonly TagRemovals _tags = new(options, heard);
         private int _wasConnected;
 
         internal string Prefix => prefix;
@@ -112,8 +121,18 @@ public sealed class AdvoCacheBackplane : IFusionCacheBackplane
                 return;
             if (!MessageJson.TryRead(json.Span, change.Key.AsSpan(prefix.Length), out var message))
                 logger.NoMessage();
-            else if (!string.Equals(message.SourceId, instanceId, StringComparison.Ordinal))
+            else if (string.Equals(message.SourceId, instanceId, StringComparison.Ordinal))
+                return;
+            else if (_tags.IsOne(message))
+                _tags.Heard(message);
+            else
                 heard(message);
+        }
+
+        internal void Sending(BackplaneMessage message)
+        {
+            if (_tags.IsOne(message))
+                _tags.Sent(message);
         }
 
         internal void StateChanged(AdvoCacheClient client, ConnectionState state)

@@ -1,4 +1,5 @@
 using AdvoCache.Extensions.Caching;
+using ZiggyCreatures.Caching.Fusion;
 
 namespace AdvoCache.Extensions.FusionCache;
 
@@ -26,12 +27,16 @@ public sealed record AdvoCacheFusionOptions
     /// </summary>
     public TimeSpan MaxLockDuration { get; init; } = TimeSpan.FromMinutes(5);
 
+    /// <summary>FusionCache's <see cref="FusionCacheInternalStrings.TagCacheKeyPrefix"/>, if that was changed: the backplane keeps removals of tags in order by it.</summary>
+    public string TagKeyPrefix { get; init; } = FusionCacheInternalStrings.DefaultTagCacheKeyPrefix;
+
     internal string KeyPrefix => Cache.KeyPrefix ?? "fusion:";
 
     internal void Validate()
     {
         ArgumentNullException.ThrowIfNull(Cache);
         Cache.Validate();
+        ArgumentException.ThrowIfNullOrEmpty(TagKeyPrefix);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(MessageLifetime, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(LockTimeToLive, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(MaxLockDuration, TimeSpan.Zero);

@@ -16,6 +16,8 @@ internal sealed class Renewals : IDisposable, IAsyncDisposable
 {
     private static readonly TimeSpan LastWords = TimeSpan.FromSeconds(2);
 
+    private static readonly TimeSpan ShortestWait = TimeSpan.FromMilliseconds(100);
+
     /// <summary>Timers take no more than seven weeks at once.</summary>
     private static readonly TimeSpan LongestWait = TimeSpan.FromDays(1);
 
@@ -97,11 +99,23 @@ internal sealed class Renewals : IDisposable, IAsyncDisposable
         catch (AdvoCacheException failure)
         {
             _logger.NotRenewed(failure.Message);
+            if (failure.Code == ErrorCode.Unavailable && value.TryGetTarget(out var json))
+                _ = TryAgainAsync(key, json, lifetime, uses);
         }
         catch (OperationCanceledException)
         {
             // A newer value of the key waits in the place of this one. Or the cache is being disposed; the next process that uses the value will renew it.
         }
+    }
+
+    /// <summary>After a quarter of what the value has left, so a few times before it ends. Who waits for the renewal does not wait for this.</summary>
+    private async Task TryAgainAsync(string key, byte[] json, Lifetime lifetime, Uses uses)
+    {
+        var pause = TimeSpan.FromMilliseconds(lifetime.Expires.GetValueOrDefault() - _time.GetUtcNow().ToUnixTimeMilliseconds()) / 4;
+        if (pause < ShortestWait || _client.State == ConnectionState.Closed)
+            return;
+        await Task.Delay(pause < LongestWait ? pause : LongestWait, _time, _end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _ = Use(key, json, lifetime, LatestOf(uses));
     }
 
     private TimeSpan Left(Lifetime lifetime) => TimeSpan.FromMilliseconds(lifetime.RenewalDue - _time.GetUtcNow().ToUnixTimeMilliseconds());

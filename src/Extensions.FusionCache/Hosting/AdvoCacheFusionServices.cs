@@ -32,6 +32,7 @@ public static class AdvoCacheFusionServices
             provider.GetService<ILogger<AdvoCacheDistributedCache>>())
         {
             WriteFailed = provider.GetRequiredKeyedService<AdvoCacheDistributedLocker>(cacheName).WriteFailed,
+            Superseded = new(provider.ClientOf(options.Cache)),
         });
         return builder
             .WithDistributedCache(provider => provider.GetRequiredKeyedService<AdvoCacheDistributedCache>(cacheName))

@@ -31,6 +31,41 @@ public sealed class BackplaneTests
     }
 
     [Fact]
+    public async Task The_last_that_is_heard_of_a_tag_is_its_latest_removal()
+    {
+        const string Tag = FusionCacheInternalStrings.DefaultTagCacheKeyPrefix + "t";
+        await using var node = await RelayedNode.StartAsync();
+        await using var client = await AdvoCacheClient.ConnectAsync(NodeFixture.OptionsFor(node.Direct, NodeFixture.NewName()));
+        var (mine, others) = (Subscribe(client, "mine", out var heard), Subscribe(client, "others", []));
+
+        await Publish(others, "others", Tag, 2);
+        await Eventually.Until("it is heard", () => !heard.IsEmpty);
+        // Made before the other was heard, which has taken its place then.
+        await Publish(mine, "mine", Tag, 4);
+        await Publish(others, "others", Tag, 3);
+        await Publish(others, "others", "no tag", 1);
+
+        await Eventually.Until("the last is heard", () => heard.Last().CacheKey == "no tag");
+        Assert.Equal([2, 4, 1], heard.Where(static message => message.SourceId != "mine").Select(static message => message.Timestamp));
+    }
+
+    [Fact]
+    public async Task Who_unsubscribes_waits_for_the_messages_on_their_way()
+    {
+        await using var node = await RelayedNode.StartAsync();
+        await using var client = await AdvoCacheClient.ConnectAsync(NodeFixture.OptionsFor(node.Relayed, NodeFixture.NewName()));
+        var backplane = Subscribe(client, "one", []);
+        node.Relay.HoldUp();
+        var publishing = Publish(backplane, "one", "k", 1);
+
+        var leaving = backplane.UnsubscribeAsync().AsTask();
+
+        Assert.False(leaving.IsCompleted);
+        node.Relay.LetGo();
+        await Task.WhenAll(leaving, publishing);
+    }
+
+    [Fact]
     public async Task What_is_no_message_is_not_heard()
     {
         var sheet = NodeFixture.NewName();
@@ -48,6 +83,9 @@ public sealed class BackplaneTests
         backplane.Unsubscribe();
         await Assert.ThrowsAsync<InvalidOperationException>(() => backplane.PublishAsync(BackplaneMessage.CreateForEntrySet("one", "k", 2), new FusionCacheEntryOptions()).AsTask());
     }
+
+    private static Task Publish(AdvoCacheBackplane backplane, string source, string key, long timestamp)
+        => backplane.PublishAsync(BackplaneMessage.CreateForEntrySet(source, key, timestamp), new FusionCacheEntryOptions()).AsTask();
 
     private static AdvoCacheBackplane Subscribe(AdvoCacheClient client, string id, out ConcurrentQueue<BackplaneMessage> heard) => Subscribe(client, id, heard = []);
 

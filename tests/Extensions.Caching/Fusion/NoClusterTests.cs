@@ -30,6 +30,20 @@ public sealed class NoClusterTests
     }
 
     [Fact]
+    public async Task A_value_that_could_not_be_removed_is_not_read_again()
+    {
+        await using var node = await RelayedNode.StartAsync();
+        await using var process = await FusionProcess.StartAsync(NodeFixture.OptionsFor(node.Relayed, NodeFixture.NewName()) with { RequestTimeout = TimeSpan.FromSeconds(2) });
+        await process.Cache.SetAsync("k", "old");
+        node.Relay.Cut();
+        await Eventually.Until("it is cut off", () => process.Client.State == ConnectionState.Reconnecting);
+
+        await process.Cache.RemoveAsync("k");
+
+        Assert.Equal("new", await process.Cache.GetOrSetAsync<string>("k", static _ => Task.FromResult("new")));
+    }
+
+    [Fact]
     public async Task A_limit_of_the_callers_own_counts_when_nobody_can_be_asked_for_a_lock()
     {
         await using var client = AdvoCacheClient.Start(NodeFixture.OptionsFor(new Uri($"ws://127.0.0.1:{FreePorts.Take()}/ws"), "sheet"));

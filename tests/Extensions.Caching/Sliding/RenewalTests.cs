@@ -264,6 +264,26 @@ public sealed class RenewalTests : IDisposable
         Assert.Equal(version, await VersionAsync());
     }
 
+    [Fact]
+    public async Task A_use_that_could_not_be_told_is_told_later()
+    {
+        await using var node = await RelayedNode.StartAsync();
+        await using var client = await AdvoCacheClient.ConnectAsync(NodeFixture.OptionsFor(node.Relayed, _prefix) with { RequestTimeout = TimeSpan.FromSeconds(2) });
+        await using var cache = new AdvoCacheDistributedCache(client, new() { KeyPrefix = _prefix, Time = _clock });
+        await cache.SetAsync("k", Value, Minute);
+        node.Relay.Cut();
+        await Eventually.Until("requests fail at once", () => client.Lag > TimeSpan.FromSeconds(2));
+        _clock.Advance(TimeSpan.FromSeconds(20));
+        var used = Now();
+        await cache.RefreshAsync("k");
+
+        node.Relay.Mend();
+        await Eventually.Until("it is back", () => client.State == ConnectionState.Connected);
+        _clock.Advance(TimeSpan.FromSeconds(10));
+
+        await Eventually.Until("it is renewed", () => EndFor(client) == used + 60_000);
+    }
+
     [MethodImpl(MethodImplOptions.NoInlining)]
     private WeakReference<byte[]> Stored()
     {
