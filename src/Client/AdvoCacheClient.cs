@@ -179,8 +179,8 @@ public sealed partial class AdvoCacheClient : IAsyncDisposable, IDisposable
             if (_options.TouchInterval == TimeSpan.Zero || _options.Time.GetElapsedTime(touchedAt) < _options.TouchInterval)
                 continue;
             touchedAt = _options.Time.GetTimestamp();
-            if (State == ConnectionState.Connected && _touched.Take() is { Count: > 0 } keys)
-                TellTouched(keys);
+            if (State == ConnectionState.Connected)
+                _touched.Take().ForEach(TellTouched);
         }
     }
 

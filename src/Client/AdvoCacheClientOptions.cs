@@ -57,7 +57,7 @@ public sealed record AdvoCacheClientOptions
     /// </summary>
     public UnansweredWrites UnansweredWrites { get; init; } = UnansweredWrites.SendAgain;
 
-    /// <summary>How often the server hears which keys were read locally, so that it does not evict them. Zero: never. Default: 5 s.</summary>
+    /// <summary>How often the server hears which keys were read locally, up to 10,000, so that it does not evict them. Zero: never. Default: 5 s.</summary>
     public TimeSpan TouchInterval { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>

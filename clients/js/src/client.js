@@ -315,9 +315,11 @@ export class AdvoCache extends LocalReads {
     #tellTouched() {
         if (this.state !== 'connected')
             return;
-        const keys = this.#touched.take();
-        if (keys.length === 0)
-            return;
+        for (const keys of this.#touched.take())
+            this.#touch(keys);
+    }
+
+    #touch(keys) {
         // It can do without: when too much is on its way, or the node refuses, the next time will do.
         this.#ask(touchRequest(keys), (reply) => {
             accepted(reply);

@@ -6,6 +6,8 @@ const GOODBYE_TIMEOUT_MS = 2_000;
 /** More is not handed to the socket: what it holds cannot be taken back when the connection breaks. */
 const MAX_BUFFERED_BYTES = 1024 * 1024;
 const POLICY_VIOLATION = 1008;
+/** Less may only be on its way to this machine's own buffers, which in a browser takes a moment. */
+const BACKLOG_BYTES = 64 * 1024;
 /** What a socket says of itself when it was never open. */
 const NEVER_OPENED = 1006;
 const GOODBYE = 1000;
@@ -146,7 +148,7 @@ export class Connection {
     #checkSilence(limitMs) {
         // A node that goes on taking what it is sent is alive: on a slow line it cannot answer a long message sooner.
         const buffered = this.#socket.bufferedAmount;
-        if (buffered < this.#buffered)
+        if (buffered < this.#buffered && this.#buffered > BACKLOG_BYTES)
             this.#heardAt = now();
         this.#buffered = buffered;
         if (now() - this.#heardAt < limitMs / 2)

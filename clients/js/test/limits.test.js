@@ -42,7 +42,7 @@ test('A key that changes all the time leaves room for others to be touched', () 
     for (let change = 0; change < 100_000; change++)
         touched.note('hot', {});
     touched.note('calm', {});
-    assert.deepEqual(touched.take(), ['hot', 'calm']);
+    assert.deepEqual(touched.take(), [['hot', 'calm']]);
 });
 
 test('What is touched fits into a message', () => {
@@ -52,10 +52,11 @@ test('What is touched fits into a message', () => {
         touched.note(key, { touchedIn: 0 });
 
     const told = touched.take();
-    assert.equal(told[0], 'short');
-    assert.ok(JSON.stringify(told).length < MIB / 2);
+    assert.equal(told[0][0], 'short');
+    assert.equal(told.length, 10);
+    assert.ok(told.every((request) => JSON.stringify(request).length < MIB / 2));
     touched.note('again', { touchedIn: 0 });
-    assert.deepEqual(touched.take(), ['again']);
+    assert.deepEqual(touched.take(), [['again']]);
 });
 
 test('Numbers that the server could not read are refused before anything happens', async () => {
@@ -116,7 +117,7 @@ test('A node that is still taking what it is sent is not silent', async () => {
         get bufferedAmount() {
             if (looks++ === LOOKS)
                 seenOften();
-            return Math.max(0, 1_000 - looks);
+            return 1_000_000 - looks;
         }
     }
     const node = await start(async (peer) => {
@@ -132,6 +133,23 @@ test('A node that is still taking what it is sent is not silent', async () => {
 
     assert.ok(looks > LOOKS);
     assert.equal(node.connections, 1);
+});
+
+test('Short messages that leave the buffer of a browser are no sign of life', async () => {
+    let looks = 0;
+    class Browsers extends WebSocket {
+        get bufferedAmount() {
+            return looks++ % 2 * 50;
+        }
+    }
+    const silent = async (peer) => {
+        await peer.open();
+        await hold(peer);
+    };
+    const node = await start(silent, silent);
+    await open(node, { WebSocket: Browsers, keepAliveTimeoutMs: 1_000 });
+
+    await until('it gives the node up', () => node.connections > 1);
 });
 
 test('A node that falls silent is given up when the time for that is over, whenever it was heard last', (t) => {

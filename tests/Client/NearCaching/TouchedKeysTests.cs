@@ -12,11 +12,11 @@ public sealed class TouchedKeysTests
         var entry = new CachedEntry("1"u8.ToArray());
         _touched.Note("k", entry);
         _touched.Note("k", entry);
-        Assert.Equal(["k"], _touched.Take());
+        Assert.Equal(["k"], Assert.Single(_touched.Take()));
 
         Assert.Empty(_touched.Take());
         _touched.Note("k", entry);
-        Assert.Equal(["k"], _touched.Take());
+        Assert.Equal(["k"], Assert.Single(_touched.Take()));
     }
 
     [Fact]
@@ -25,18 +25,19 @@ public sealed class TouchedKeysTests
         for (var change = 0; change < TouchedKeys.MaxLength; change++)
             _touched.Note("hot", new("1"u8.ToArray()));
         _touched.Note("calm", new("1"u8.ToArray()));
-        Assert.Equal(["hot", "calm"], _touched.Take());
+        Assert.Equal(["hot", "calm"], Assert.Single(_touched.Take()));
     }
 
     [Fact]
     public void Of_too_many_keys_the_first_are_told()
     {
-        for (var number = 0; number <= TouchedKeys.MaxKeys; number++)
+        const int Most = TouchedKeys.MaxMessages * TouchedKeys.MaxKeys;
+        for (var number = 0; number <= Most; number++)
             _touched.Note($"k{number}", new("1"u8.ToArray()));
-        Assert.Equal(Enumerable.Range(0, TouchedKeys.MaxKeys).Select(number => $"k{number}"), _touched.Take());
+        Assert.Equal(Enumerable.Range(0, Most).Select(number => $"k{number}").Chunk(TouchedKeys.MaxKeys), _touched.Take().Select(static keys => keys.ToArray()));
     }
 
-    /// <summary>What is told goes into one message, which a server takes up to a length.</summary>
+    /// <summary>A server takes a message up to a length.</summary>
     [Fact]
     public void Long_keys_do_not_make_the_message_too_long()
     {
@@ -44,7 +45,7 @@ public sealed class TouchedKeysTests
         {
             for (var number = 0; number < 100; number++)
                 _touched.Note(new string((char)('a' + (number % 26)), 10_000), new("1"u8.ToArray()));
-            Assert.Equal(6, _touched.Take().Count);
+            Assert.Equal([6, 6, 6, 6, 2], _touched.Take().Select(static keys => keys.Count));
         }
     }
 }
