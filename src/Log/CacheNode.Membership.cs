@@ -8,10 +8,13 @@ namespace AdvoCache.Log;
 public sealed partial class CacheNode
 {
     /// <summary>Adds a member, which then joins by itself, or moves one to another address. Leader only. Answers what is wrong, or null.</summary>
-    public Task<string?> PlaceMemberAsync(ClusterMember member, CancellationToken token) => _membership.PlaceAsync(member, token);
+    public Task<string?> PlaceMemberAsync(ClusterMember member, CancellationToken token)
+        => _members.Table.Find(member.Name)?.RaftAddress == member.RaftAddress
+            ? _membership.PlaceAsync(member, token)
+            : LeaveBehindAsync(member.Name, () => _membership.PlaceAsync(member, token));
 
     /// <summary>Takes a member out for good. Leader only. Answers what is wrong, or null.</summary>
-    public Task<string?> RemoveMemberAsync(string name, CancellationToken token) => _membership.RemoveAsync(name, token);
+    public Task<string?> RemoveMemberAsync(string name, CancellationToken token) => LeaveBehindAsync(name, () => _membership.RemoveAsync(name, token));
 
     /// <summary>Starts the cluster over with the state in a stopped node's data directory; the other members have to join it with empty ones.</summary>
     /// <returns>The members of the cluster that starts over.</returns>
@@ -28,6 +31,17 @@ public sealed partial class CacheNode
         LogMark.ThrowIfGone(options.DataDirectory);
         members.Recover(DrawnId.Next(), options.Members);
         return members.Table.Members;
+    }
+
+    /// <summary>Makes a change after which nobody can tell whether a member's process is over. It may hang, so the locks of its clients live out their time (docs/adr/0050).</summary>
+    private async Task<string?> LeaveBehindAsync(string name, Func<Task<string?>> change)
+    {
+        var runs = Read(name, static (store, left) => store.Nodes.Where(node => node.Name == left).Select(static node => node.Run).ToArray());
+        if (await change() is { } problem)
+            return problem;
+        foreach (var run in runs)
+            await SubmitAsync(new SuspectNode(run, (long)_options.SheetLinger.TotalMilliseconds), SessionId.None);
+        return null;
     }
 
     /// <summary>What is left of a state transfer that did not come to its end.</summary>
@@ -119,6 +133,9 @@ public sealed partial class CacheNode
     {
         if (MemberTable.Decode(version, encoded) is not { } table)
             throw DamagedLogException.Members(version.Value);
+        // The last voter may have to be elected once more before it knows that it is alone. This one goes when that one says so.
+        if (table.Find(_members.Name) is null && _members is { IsAdmitted: true, Self.IsVoter: true } && _members.Table.Voters.Count() == 2)
+            return;
         if (!_members.Adopt(table))
             return;
         _logger.MembersChanged(string.Join(", ", table.Members.Select(static member => member.Name + (member.IsVoter ? "" : " (joining)"))));

@@ -46,9 +46,8 @@ internal static class NodeWatch
     /// <summary>Whether its process is known to be over: its host answers that nobody listens there, and it has no connection to this node. One that hangs, or is out of reach, says nothing.</summary>
     private static async Task<bool> HasEndedAsync(RaftPeers peers, string name, CancellationToken token)
     {
-        // One that is no member any more has stopped itself.
         if (peers.AddressOf(name) is not { } address)
-            return true;
+            return false;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
         limit.CancelAfter(AnswersWithin);
         try

@@ -24,10 +24,7 @@ internal sealed class Replication(RaftNode raft, DurableLog log)
     /// <summary>How many of the others make up a majority with this node.</summary>
     private static int Needed(RaftMember[] others) => (others.Length + 1) / 2;
 
-    /// <summary>
-    /// Whether a member may commit what it and this leader have, before the leader knows. Not as one of two: it would stop at its own removal, and if its answer is lost
-    /// then, the leader never has a majority again.
-    /// </summary>
+    /// <summary>Whether a member may commit what it and this leader have, before the leader knows. Not as one of two, whose members are about to change.</summary>
     internal bool CompletesMajority(RaftMember member) => raft.Others is [var one, var other] && (member == one || member == other);
 
     /// <summary>Whether the node of that name and this one are a majority of the voters.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Diagnostics;
 using System.Net;
 using System.Text.Json;
 using AdvoCache.Tests.Support;
@@ -141,6 +142,59 @@ public sealed class MembershipTests(ITestOutputHelper output) : IAsyncLifetime
         nodes[2].Start();
 
         await AssertStops(nodes[2], "was replaced by another node of that name");
+    }
+
+    [Fact]
+    public async Task The_last_voter_goes_on_though_it_died_while_it_removed_the_other()
+    {
+        var nodes = await StartThree(Plan("n1"), Plan("n2"), Plan("n3"));
+        await Change(HttpMethod.Delete, nodes.Except([await Leader()]).First().Name);
+        await Eventually.Until("two are left", () => nodes.Count(static node => node.IsRunning) == 2, NodeProcess.ReadyTimeout);
+        var last = await Leader();
+        var other = nodes.Single(node => node.IsRunning && node != last);
+        await AssertEqual(last, other);
+        var applied = (await other.Status())!.Applied;
+        // It hangs at opening this, before the new table is on its medium.
+        var part = Path.Combine(last.DataDirectory, "members.part");
+        using (var making = Process.Start("mkfifo", [part]))
+            await making.WaitForExitAsync();
+
+        var removing = Ask(HttpMethod.Delete, other.Name);
+        await Eventually.Until("the other has applied its removal", async () => (await other.Status())?.Applied != applied);
+        last.Kill();
+        await Assert.ThrowsAsync<HttpRequestException>(() => removing);
+        File.Delete(part);
+        last.Start();
+
+        await AssertStops(other, "was removed from the cluster");
+        await last.WaitUntilReady();
+        await Write(last);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_locks_of_a_frozen_nodes_clients_outlive_its_replacement(bool isRemovedFirst)
+    {
+        Planned[] plans = [Plan("n1"), Plan("n2"), Plan("n3")];
+        var nodes = await StartThree(plans[0], plans[1], plans[2]);
+        var leader = await Leader();
+        var frozen = nodes.Last(node => node != leader);
+        await using var holder = await TestClient.Open(frozen, Sheet, Password);
+        await using var rival = await TestClient.Open(leader, Sheet, Password);
+        Assert.True((await holder.Ask(new { action = "lock", key = "l", lock_ttl = 600 })).Succeeded());
+        // Who asks for the leader is not to wait for the frozen one.
+        _nodes.Remove(frozen);
+        _nodes.Add(frozen);
+        frozen.Pause();
+
+        var elsewhere = Plan(frozen.Name, "elsewhere");
+        if (isRemovedFirst)
+            await Change(HttpMethod.Delete, frozen.Name);
+        await Change(HttpMethod.Post, elsewhere.Text);
+        await Start(elsewhere, [.. plans.Where(plan => plan.Name != frozen.Name), elsewhere]).WaitUntilReady();
+
+        Assert.Equal("lock_held", (await rival.Lock("l")).Text("code"));
     }
 
     /// <summary>The leader would be left with a dead one as its majority.</summary>
