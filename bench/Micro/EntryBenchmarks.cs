@@ -74,8 +74,8 @@ public class EntryBenchmarks
     /// <summary>What every node does with an entry that is committed.</summary>
     [Benchmark]
     public Moment DecodeAndApply()
-        => EntryReader.TryApply(NextEntry(), _filled.Store, _applier, out var stamp)
-            ? stamp
+        => EntryReader.TryApply(NextEntry(), _filled.Store, _applier)
+            ? _filled.Store.Now
             : throw new InvalidOperationException("The entry was not applied.");
 
     private byte[] NextEntry() => _entries[_next = (_next + 1) % _entries.Length];

@@ -9,6 +9,7 @@ namespace AdvoCache.Log;
 public sealed partial class CacheNode
 {
     private static readonly TimeSpan HearAtMost = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan HearAllAtMost = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan HearAgainAfter = TimeSpan.FromMilliseconds(2);
 
     private readonly RecentLines _said = new();
@@ -65,7 +66,7 @@ public sealed partial class CacheNode
             var leading = new LeaderTerm(_log, raft.Replication, term, _store.AppliedEntry, proposer, Clock, _touched, _options.NodeLostAfter, ended.Token);
             Leading = leading;
             _unlinkedSince = null;
-            await HearFollowersAsync(leading, raft.Members.Count / 2, ended.Token);
+            await SettleTimeAsync(leading, raft.Members.Count, ended.Token);
             Route = leading;
             _logger.Leading(term);
             Task[] duties =
@@ -95,13 +96,15 @@ public sealed partial class CacheNode
     }
 
     /// <summary>
-    /// A node that has just started knows cluster time from the log only, and a log tells no time while nobody writes. What it stamped as a
-    /// leader would expire too early under a leader that knows the time better; so it hears half of the others first, or waits a little.
+    /// A new leader takes the latest time that half of the others know, or waits a little; what it misses is lost, and everything lives that much longer.
+    /// One that has just started knows the time of its last entry only, and so may another: it hears all.
     /// </summary>
-    private async Task HearFollowersAsync(LeaderTerm leading, int followers, CancellationToken token)
+    private async Task SettleTimeAsync(LeaderTerm leading, int voters, CancellationToken token)
     {
-        for (var began = _time.GetTimestamp(); leading.FollowersHeard < followers && _time.GetElapsedTime(began) < HearAtMost;)
+        var (followers, limit) = Volatile.Read(ref _joins) > 0 ? (voters / 2, HearAtMost) : (voters - 1, HearAllAtMost);
+        for (var began = _time.GetTimestamp(); leading.FollowersHeard < followers && _time.GetElapsedTime(began) < limit;)
             await Task.Delay(HearAgainAfter, _time, token);
+        Clock.Settle(leading.Term);
     }
 
     private async Task FollowAsync(ClusterMember leader, CancellationToken changed)

@@ -142,6 +142,7 @@ public sealed partial class CacheNode : IAsyncDisposable
         // Before the others are asked for anything: one that was let in and cannot take part is in the way of every other change of the members.
         _raftPort = RaftListener.Bind(new(_options.RaftBind, _options.RaftPort));
         await _log.InitializeAsync(token);
+        Clock.StandAt(Read(0, static (store, _) => store.Now));
         _store.Listen(listener);
         SayIfMembersDiffer();
         Join();

@@ -26,7 +26,7 @@ internal sealed class Eviction(CacheNode node, ReplicatedStore store, ClusterClo
             if (!await order)
                 return false;
         }
-        while (node.Read(wanted, static (state, moment) => state.Now < moment));
+        while (node.Read(Moment.Earlier(wanted, clock.Now), static (state, moment) => state.Now < moment));
         return true;
     }
 
@@ -53,5 +53,6 @@ internal sealed class Eviction(CacheNode node, ReplicatedStore store, ClusterClo
         }
     }
 
-    private async Task<bool> OrderAsync() => await node.SubmitAsync(new Evict(clock.Now), SessionId.None) is not null;
+    /// <summary>The stamp of its entry brings the time. This node's reading may be void when the order reaches a leader.</summary>
+    private async Task<bool> OrderAsync() => await node.SubmitAsync(default(Evict), SessionId.None) is not null;
 }

@@ -41,6 +41,8 @@ public readonly record struct Moment(long Milliseconds) : IComparable<Moment>
     public Moment After(long milliseconds)
         => milliseconds >= long.MaxValue - Milliseconds ? Never : new(Milliseconds + milliseconds);
 
+    public static Moment Earlier(Moment left, Moment right) => left < right ? left : right;
+
     public static Moment Later(Moment left, Moment right) => left > right ? left : right;
 
     public int CompareTo(Moment other) => Milliseconds.CompareTo(other.Milliseconds);

@@ -41,11 +41,15 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
             await connection.Outbox.HasRoomAsync();
             var work = new Work(this, connection, batch, next, now);
             (next, var isDue) = node.Read(work, static (store, work) => work.Reads.AnswerFrom(store, work));
-            if (isDue && !await node.EvictDueAsync())
+            if (!isDue)
+                continue;
+            if (!await node.EvictDueAsync())
             {
                 RefuseFrom(next, connection, batch);
                 return;
             }
+            // The leader may have set the clock back.
+            now = Moment.Earlier(now, node.Clock.Now);
         }
     }
 

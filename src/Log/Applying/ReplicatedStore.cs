@@ -134,7 +134,6 @@ internal sealed class ReplicatedStore : IEntryApplier, ICommandObserver
             return;
         _store = loaded.Store;
         History.Restart(_store);
-        _clock.Observe(_store.Now);
         _appliedEntry = loaded.Entry;
         _reaches = (loaded.Entry, loaded.Term);
         NoticeMembers();
@@ -226,11 +225,15 @@ internal sealed class ReplicatedStore : IEntryApplier, ICommandObserver
     private void Apply(long index, long term, ReadOnlyMemory<byte> payload)
     {
         _reaches = (index, term);
+        var opensTerm = term > _store.Term;
         if (!_store.EnterTerm(term))
             return;
-        if (!EntryReader.TryApply(payload, _store, this, out var stamp))
+        if (!EntryReader.TryApply(payload, _store, this))
             throw DamagedLogException.Entry(index);
-        _clock.Observe(stamp);
+        if (opensTerm)
+            _clock.Consider(term, _store.Now);
+        else
+            _clock.Follow(term, _store.Now);
         NoticeLostRun();
     }
 
@@ -242,7 +245,7 @@ internal sealed class ReplicatedStore : IEntryApplier, ICommandObserver
             _reaches = (installed.Entry, installed.Term);
             History.Restart(_store);
             Comparisons.Forget();
-            _clock.Observe(_store.Now);
+            _clock.Follow(installed.Term, _store.Now);
             NoticeMembers();
             _submissions.FailSent();
             _listener?.StateReplaced();

@@ -20,14 +20,13 @@ internal static class EntryReader
     private const int CopiedBytesPerByte = 8;
 
     /// <summary>False: the bytes are no intact entry of a version and with commands that this build knows.</summary>
-    internal static bool TryApply(ReadOnlyMemory<byte> entry, SheetStore store, ICommandObserver observer, out Moment stamp)
+    internal static bool TryApply(ReadOnlyMemory<byte> entry, SheetStore store, ICommandObserver observer)
     {
-        stamp = default;
         if (!EntryCodec.IsIntact(entry.Span))
             return false;
 
         var reader = new ByteReader(entry[EntryCodec.HeaderBytes..]);
-        stamp = new(reader.Signed());
+        var stamp = new Moment(reader.Signed());
         if (reader.Failed)
             return false;
         store.Advance(stamp);

@@ -129,7 +129,7 @@ internal sealed class FollowerSession(LinkSocket link, LeaderTerm term, LinkIntr
         writer.Byte((byte)LinkMessage.ReadConfirmed);
         writer.Unsigned(request);
         writer.Signed(entry);
-        writer.Signed(term.Now.Milliseconds);
+        writer.Signed(term.Now?.Milliseconds ?? -1);
         writer.Signed(term.Committed);
         return output.WrittenMemory;
     }

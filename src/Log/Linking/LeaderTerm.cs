@@ -59,7 +59,8 @@ internal sealed class LeaderTerm(
             return _links.TryGetValue(name, out var link) && !link.IsSilent;
     }
 
-    internal Moment Now => clock.Now;
+    /// <summary>Null: it is not settled yet.</summary>
+    internal Moment? Now => clock.NowIn(Term);
 
     /// <summary>How many followers have said what they know.</summary>
     internal int FollowersHeard
@@ -71,10 +72,10 @@ internal sealed class LeaderTerm(
         }
     }
 
-    /// <summary>Notes what a follower knows: cluster time never goes back behind it.</summary>
+    /// <summary>Notes what a follower knows. Its time counts only while that of this term is not settled.</summary>
     internal void NoteKnows(string name, Moment now, LogIndex membersSeen)
     {
-        clock.Observe(now);
+        clock.Consider(Term, now);
         lock (_gate)
             _membersSeen[name] = membersSeen;
     }

@@ -17,7 +17,7 @@ internal sealed class LinkClient : IReadRoute, IAsyncDisposable
     private readonly ClusterClock _clock;
     private readonly Func<long> _ownTerm;
     private readonly GossipLink _gossip;
-    private readonly ConcurrentDictionary<ulong, TaskCompletionSource<long>> _reads = new();
+    private readonly ConcurrentDictionary<ulong, (TaskCompletionSource<long> Confirmed, long AskedAtMs)> _reads = new();
     private readonly CancellationTokenSource _closed = new();
     private ulong _lastRead;
 
@@ -66,7 +66,7 @@ internal sealed class LinkClient : IReadRoute, IAsyncDisposable
     {
         await _closed.CancelAsync();
         foreach (var read in _reads.Values)
-            read.TrySetException(new RouteClosedException());
+            read.Confirmed.TrySetException(new RouteClosedException());
         _socket.Dispose();
     }
 
@@ -74,7 +74,7 @@ internal sealed class LinkClient : IReadRoute, IAsyncDisposable
     {
         var request = Interlocked.Increment(ref _lastRead);
         var confirmed = new TaskCompletionSource<long>(); // the barrier goes on on the thread that hears the answer
-        _reads[request] = confirmed;
+        _reads[request] = (confirmed, _clock.ElapsedMs);
         try
         {
             if (_closed.IsCancellationRequested)
@@ -151,13 +151,14 @@ internal sealed class LinkClient : IReadRoute, IAsyncDisposable
         var (entry, now, leaderCommitted) = (reader.Signed(), new Moment(reader.Signed()), reader.Signed());
         if (!reader.Failed)
         {
-            _clock.Observe(now);
+            if (now.Milliseconds >= 0)
+                _clock.Follow(Term, now, read.AskedAtMs);
             committed(leaderCommitted);
         }
         if (entry < 0 || reader.Failed)
-            read.TrySetException(new RouteClosedException());
+            read.Confirmed.TrySetException(new RouteClosedException());
         else
-            read.TrySetResult(entry);
+            read.Confirmed.TrySetResult(entry);
     }
 
     private void TellTerm()

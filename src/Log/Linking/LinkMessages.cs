@@ -24,7 +24,7 @@ internal enum LinkMessage : byte
     /// <summary>Follower: request number, touches, its term.</summary>
     ConfirmRead = 7,
 
-    /// <summary>Leader: request number, Raft entry (negative: could not be confirmed), its reading of cluster time, its last committed entry.</summary>
+    /// <summary>Leader: request number, Raft entry (negative: could not be confirmed), its reading of cluster time (negative: not settled), its last committed entry.</summary>
     ReadConfirmed = 8,
 
     /// <summary>Follower: touches.</summary>

@@ -42,7 +42,8 @@ internal sealed class Proposer(
     internal async Task BeginTermAsync(ClusterId startsOver, CancellationToken token)
     {
         var entry = new ArrayBufferWriter<byte>();
-        EntryCodec.Begin(entry, clock.Now);
+        // It moves no time: entries that this node has yet to apply may set its clock back.
+        EntryCodec.Begin(entry, default);
         AddCommand<BeginTerm>(entry, default);
         AddCommand(entry, new NameCluster(new(DrawnId.Next()), startsOver));
         var index = await AppendAsync(entry, token);

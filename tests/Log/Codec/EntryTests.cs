@@ -37,8 +37,8 @@ public sealed class EntryTests
                     steps.Add(draw.Next());
             }
             var entry = Entries.Of(steps[0].Stamp, Entries.Pack(steps));
-            Assert.True(EntryReader.TryApply(entry, logged, actual, out var stamp));
-            Assert.Equal(steps[0].Stamp, stamp);
+            Assert.True(EntryReader.TryApply(entry, logged, actual));
+            Assert.Equal(direct.Now, logged.Now);
             Assert.Equal(StateDigest.Of(direct), StateDigest.Of(logged));
         }
         Assert.Equal(expected, actual.Heard.Select(heard => heard.Reply));
@@ -53,7 +53,7 @@ public sealed class EntryTests
         first.Add(default(BeginTerm), SessionId.None, new Waiter(), 1000, 0);
         second.Add(default(BeginTerm), SessionId.None, new Waiter(), 1, 0);
         var answers = new Answers();
-        Assert.True(EntryReader.TryApply(Entries.Of(new(3), [first, second]), new SheetStore(), answers, out _));
+        Assert.True(EntryReader.TryApply(Entries.Of(new(3), [first, second]), new SheetStore(), answers));
         Assert.Equal([(7UL, 5UL), (7UL, 6UL), (7UL, 1000UL), (8UL, 1UL)], answers.Heard.Select(heard => (heard.Run.Value, heard.Request)));
         Assert.Equal(1, answers.Advances);
     }
@@ -74,7 +74,7 @@ public sealed class EntryTests
             else
                 parcel.Add(new Set($"k{request % 10}".Utf8(), $"{request}".Utf8(), 1000), by, new Waiter(), request, 0);
         }
-        Assert.True(EntryReader.TryApply(Entries.Of(new(3), parcel), store, answers, out _));
+        Assert.True(EntryReader.TryApply(Entries.Of(new(3), parcel), store, answers));
         Assert.Equal(Enumerable.Range(1, Commands).Select(static request => ((ulong)request, true)), answers.Heard.Select(heard => (heard.Request, heard.Reply.Succeeded)));
         Assert.Equal((10, 50), store.CountEntries());
     }
@@ -83,8 +83,8 @@ public sealed class EntryTests
     public void An_entry_without_commands_moves_time()
     {
         var store = new SheetStore();
-        Assert.True(EntryReader.TryApply(Entries.Of(new(77)), store, new Answers(), out var stamp));
-        Assert.Equal((new Moment(77), new Moment(77)), (stamp, store.Now));
+        Assert.True(EntryReader.TryApply(Entries.Of(new(77)), store, new Answers()));
+        Assert.Equal(new Moment(77), store.Now);
     }
 
     /// <summary>If this fails, what is stored is written differently now: that takes a new version, or a new tag for a changed command.</summary>
@@ -102,8 +102,8 @@ public sealed class EntryTests
     public void A_pinned_entry_is_still_understood()
     {
         var (store, answers) = (new SheetStore(), new Answers());
-        Assert.True(EntryReader.TryApply(Convert.FromHexString(Pinned), store, answers, out var stamp));
-        Assert.Equal(new Moment(1000), stamp);
+        Assert.True(EntryReader.TryApply(Convert.FromHexString(Pinned), store, answers));
+        Assert.Equal(new Moment(1000), store.Now);
         Assert.Equal([Refusal.None, Refusal.None, Refusal.StaleFence], answers.Heard.Select(heard => heard.Reply.Refusal));
         Assert.Equal([new(new(0x0102030405060708), "n1")], store.Nodes);
     }
@@ -118,7 +118,7 @@ public sealed class EntryTests
             AssertRefused(store, entry);
             entry[place] ^= (byte)(flip | 1);
         }
-        Assert.True(EntryReader.TryApply(entry, store, new Answers(), out _));
+        Assert.True(EntryReader.TryApply(entry, store, new Answers()));
     }
 
     [Property(MaxTest = 50, EndSize = 40)]
@@ -143,7 +143,7 @@ public sealed class EntryTests
     {
         var store = StepDraw.PeopledStore();
         rolls.Play(store);
-        EntryReader.TryApply(Entries.WithBody(body), store, new Answers(), out _);
+        EntryReader.TryApply(Entries.WithBody(body), store, new Answers());
         StillWorks(store);
     }
 
@@ -155,7 +155,7 @@ public sealed class EntryTests
         var random = new Random(seed);
         for (var left = random.Next(1, 6); left > 0; left--)
             entry[random.Next(entry.Length)] = random.Next(4) == 0 ? byte.MaxValue : (byte)random.Next(256);
-        EntryReader.TryApply(Entries.Sealed(entry), store, new Answers(), out _);
+        EntryReader.TryApply(Entries.Sealed(entry), store, new Answers());
         StillWorks(store);
     }
 
@@ -184,7 +184,7 @@ public sealed class EntryTests
             parcel[random.Next(parcel.Length)] = (byte)random.Next(256);
         var answers = new Answers();
         var isSound = EntryReader.TryCountParcel(parcel, out commands);
-        Assert.Equal(isSound, EntryReader.TryApply(Entries.WithBody([0, .. parcel]), store, answers, out _));
+        Assert.Equal(isSound, EntryReader.TryApply(Entries.WithBody([0, .. parcel]), store, answers));
         if (isSound)
             Assert.Equal(commands, answers.Heard.Count);
     }
@@ -202,7 +202,7 @@ public sealed class EntryTests
     {
         var before = StateDigest.Of(store);
         var answers = new Answers();
-        Assert.False(EntryReader.TryApply(entry, store, answers, out _));
+        Assert.False(EntryReader.TryApply(entry, store, answers));
         Assert.Equal(before, StateDigest.Of(store));
         Assert.Equal((0, 0), (answers.Advances, answers.Heard.Count));
     }
