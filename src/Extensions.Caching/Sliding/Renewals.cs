@@ -112,9 +112,10 @@ internal sealed class Renewals : IDisposable, IAsyncDisposable
     private async Task TryAgainAsync(string key, byte[] json, Lifetime lifetime, Uses uses)
     {
         var pause = TimeSpan.FromMilliseconds(lifetime.Expires.GetValueOrDefault() - _time.GetUtcNow().ToUnixTimeMilliseconds()) / 4;
-        if (pause < ShortestWait || _client.State == ConnectionState.Closed)
+        if (pause < ShortestWait || _client.State == ConnectionState.Closed || !uses.TryBeginPause())
             return;
         await Task.Delay(pause < LongestWait ? pause : LongestWait, _time, _end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        uses.EndPause();
         _ = Use(key, json, lifetime, LatestOf(uses));
     }
 
@@ -199,8 +200,15 @@ internal sealed class Renewals : IDisposable, IAsyncDisposable
 
     private sealed class Uses
     {
+        private bool _pauses;
+
         internal long Last { get; set; }
 
         internal Task? Renewal { get; set; }
+
+        /// <summary>False: another try is planned already. Without a cluster every read fails to renew.</summary>
+        internal bool TryBeginPause() => !Interlocked.Exchange(ref _pauses, true);
+
+        internal void EndPause() => Volatile.Write(ref _pauses, false);
     }
 }

@@ -269,13 +269,16 @@ public sealed class RenewalTests : IDisposable
     {
         await using var node = await RelayedNode.StartAsync();
         await using var client = await AdvoCacheClient.ConnectAsync(NodeFixture.OptionsFor(node.Relayed, _prefix) with { RequestTimeout = TimeSpan.FromSeconds(2) });
-        await using var cache = new AdvoCacheDistributedCache(client, new() { KeyPrefix = _prefix, Time = _clock });
+        var time = new CountedTimers(_clock);
+        await using var cache = new AdvoCacheDistributedCache(client, new() { KeyPrefix = _prefix, Time = time });
         await cache.SetAsync("k", Value, Minute);
         node.Relay.Cut();
         await Eventually.Until("requests fail at once", () => client.Lag > TimeSpan.FromSeconds(2));
         _clock.Advance(TimeSpan.FromSeconds(20));
         var used = Now();
         await cache.RefreshAsync("k");
+        await cache.RefreshAsync("k");
+        Assert.Equal(1, time.Timers);
 
         node.Relay.Mend();
         await Eventually.Until("it is back", () => client.State == ConnectionState.Connected);
@@ -317,6 +320,19 @@ public sealed class RenewalTests : IDisposable
         }
 
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) => clock.CreateTimer(callback, state, dueTime, period);
+    }
+
+    private sealed class CountedTimers(FakeTimeProvider clock) : TimeProvider
+    {
+        internal int Timers { get; private set; }
+
+        public override DateTimeOffset GetUtcNow() => clock.GetUtcNow();
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            Timers++;
+            return clock.CreateTimer(callback, state, dueTime, period);
+        }
     }
 
     /// <summary>Whoever sets a timer has been held up for as long as it meant to wait.</summary>
