@@ -8,13 +8,10 @@ namespace AdvoCache.Log;
 public sealed partial class CacheNode
 {
     /// <summary>Adds a member, which then joins by itself, or moves one to another address. Leader only. Answers what is wrong, or null.</summary>
-    public Task<string?> PlaceMemberAsync(ClusterMember member, CancellationToken token)
-        => _members.Table.Find(member.Name)?.RaftAddress == member.RaftAddress
-            ? _membership.PlaceAsync(member, token)
-            : LeaveBehindAsync(member.Name, () => _membership.PlaceAsync(member, token));
+    public Task<string?> PlaceMemberAsync(ClusterMember member, CancellationToken token) => _membership.PlaceAsync(member, token);
 
     /// <summary>Takes a member out for good. Leader only. Answers what is wrong, or null.</summary>
-    public Task<string?> RemoveMemberAsync(string name, CancellationToken token) => LeaveBehindAsync(name, () => _membership.RemoveAsync(name, token));
+    public Task<string?> RemoveMemberAsync(string name, CancellationToken token) => _membership.RemoveAsync(name, token);
 
     /// <summary>Starts the cluster over with the state in a stopped node's data directory; the other members have to join it with empty ones.</summary>
     /// <returns>The members of the cluster that starts over.</returns>
@@ -33,15 +30,11 @@ public sealed partial class CacheNode
         return members.Table.Members;
     }
 
-    /// <summary>Makes a change after which nobody can tell whether a member's process is over. It may hang, so the locks of its clients live out their time (docs/adr/0050).</summary>
-    private async Task<string?> LeaveBehindAsync(string name, Func<Task<string?>> change)
+    /// <summary>Ends the sessions of a member, and lets their locks live out their time. False: no majority answered.</summary>
+    private async Task<bool> SuspectAsync(string name)
     {
-        var runs = Read(name, static (store, left) => store.Nodes.Where(node => node.Name == left).Select(static node => node.Run).ToArray());
-        if (await change() is { } problem)
-            return problem;
-        foreach (var run in runs)
-            await SubmitAsync(new SuspectNode(run, (long)_options.SheetLinger.TotalMilliseconds), SessionId.None);
-        return null;
+        var run = Read(name, static (store, member) => store.Nodes.Where(node => node.Name == member).Select(static node => node.Run).FirstOrDefault(NodeRun.None));
+        return run == NodeRun.None || await SubmitAsync(new SuspectNode(run, (long)_options.SheetLinger.TotalMilliseconds), SessionId.None) is not null;
     }
 
     /// <summary>What is left of a state transfer that did not come to its end.</summary>

@@ -97,7 +97,7 @@ public sealed partial class CacheNode : IAsyncDisposable
         // Who has just joined, and says that it is ready, has heard from a majority too.
         _majority = new(() => _reads.Confirmations + Volatile.Read(ref _joins), _reads.ProbeAsync, ContactChanged, time, options.Isolation);
         _eviction = new(this, _store, Clock, time, options.CleanupInterval);
-        _membership = new(_members, () => Leading, change => SubmitAsync(change, SessionId.None), time, options.RequestTimeout);
+        _membership = new(_members, () => Leading, change => SubmitAsync(change, SessionId.None), SuspectAsync, time, options.RequestTimeout);
         _admission = new(_members, options.Secret, _snapshots, time, _logger);
         _linkServer = new(_peers, () => Leading, new(_members, _peers, _log, _store, _membership, () => IsLeading, _logger), Gossip, _logger);
     }

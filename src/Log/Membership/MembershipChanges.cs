@@ -8,7 +8,7 @@ namespace AdvoCache.Log;
 /// and the majorities of two successive tables always have a node in common.
 /// </summary>
 internal sealed class MembershipChanges(
-    MemberDirectory members, Func<LeaderTerm?> leading, Func<SetMembers, Task<Reply?>> submit, TimeProvider time, TimeSpan patience)
+    MemberDirectory members, Func<LeaderTerm?> leading, Func<SetMembers, Task<Reply?>> submit, Func<string, Task<bool>> suspect, TimeProvider time, TimeSpan patience)
 {
     private const string NotTheLeader = "this node is not the leader";
     private const string StartsOver = "the cluster is starting over, try again in a moment";
@@ -91,7 +91,14 @@ internal sealed class MembershipChanges(
     {
         // Of a cluster that starts over the table is in the file only; a change of the one in the log would keep it from ever getting there.
         var problem = members.IsRecovering ? StartsOver : check(members.Table) ?? await ConfirmAsync(concerned, token);
-        return problem ?? await SubmitAsync(members.Table.Version, change(members.Table), token);
+        if (problem is not null)
+            return problem;
+        var present = members.Table;
+        var next = change(present);
+        // Without its address nobody can tell whether its process is over or hangs (docs/adr/0050). Before the change, which may outlive this leader.
+        if (next.Find(concerned)?.RaftAddress != present.Find(concerned)?.RaftAddress && !await suspect(concerned).WaitAsync(token))
+            return "no majority answered in time";
+        return await SubmitAsync(present.Version, next, token);
     }
 
     private async Task<string?> SubmitAsync(LogIndex expected, MemberTable table, CancellationToken token) => await submit(new(expected, table.Encode())).WaitAsync(token) switch

@@ -18,7 +18,7 @@ public sealed class MembershipChangesTests : IDisposable
         members.Admit(incarnation: 0);
         members.Recover(newIncarnation: 7, [Member("n1"), Member("n2"), Member("n3")]);
         var submitted = new List<SetMembers>();
-        var changes = new MembershipChanges(members, static () => null, Submit, TimeProvider.System, TimeSpan.FromSeconds(1));
+        var changes = new MembershipChanges(members, static () => null, Submit, static _ => Task.FromResult(true), TimeProvider.System, TimeSpan.FromSeconds(1));
 
         Assert.Contains("starting over", (await changes.AdmitAsync("n3", default)).Problem, StringComparison.Ordinal);
         Assert.Empty(submitted);
