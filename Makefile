@@ -25,13 +25,13 @@ cluster:
 
 # The cluster tests at full length: hours. ROW=Leader_killed plays that row of the table of faults alone; ADVO_CHAOS_SEED=N replays a run's schedule.
 chaos:
-	ADVO_CHAOS=full ADVO_TEST_KILLS=20 ADVO_TEST_SETS=2000000 ADVO_TEST_PAUSES=100 ADVO_TEST_RESTARTS=30 \
+	ADVO_TEST_LAB=required ADVO_CHAOS=full ADVO_TEST_KILLS=20 ADVO_TEST_SETS=2000000 ADVO_TEST_PAUSES=100 ADVO_TEST_RESTARTS=30 \
 		dotnet test tests/Cluster/Cluster.Tests.csproj -c $(CONFIGURATION) \
 		$(if $(ROW),--filter "FullyQualifiedName~.Chaos.&FullyQualifiedName~$(ROW)")
 
 # The judges judged: a build with bugs on purpose, which the chaos tests must find.
 planted:
-	dotnet test tests/Cluster/Cluster.Tests.csproj -c Planted --filter "FullyQualifiedName~PlantedBugTests"
+	ADVO_TEST_LAB=required dotnet test tests/Cluster/Cluster.Tests.csproj -c Planted --filter "FullyQualifiedName~PlantedBugTests"
 
 # AdvoCache beside redis-server, etcd and nats-server, as far as they are installed; an hour and a quarter on a machine that does nothing else. What has a target gets more rounds.
 SIDE_BY_SIDE = dotnet run --project bench/SideBySide -c Release -- --program publish/AdvoCache.Host

@@ -32,6 +32,7 @@ public sealed class PartitionTests(ITestOutputHelper output) : ChaosTest(output)
         [
             Promises.Silence((window, operation) => operation.Node == window.Target),
             Promises.NobodyWaitsInVain,
+            // Only a full run can break this: no isolation lasts as long as a sample's bound, and no watcher would stay for it.
             Promises.SubscribersToldWithin(TimeSpan.FromSeconds(6)),
         ],
     });

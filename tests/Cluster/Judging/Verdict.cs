@@ -30,6 +30,8 @@ internal sealed class Verdict(History history, IReadOnlyList<Violation> violatio
             yield return $"{Operations} operations, needed are {threshold.Operations}";
         if (AcknowledgedPercent < threshold.AcknowledgedPercent)
             yield return string.Create(CultureInfo.InvariantCulture, $"{AcknowledgedPercent:F1} % acknowledged, needed are {threshold.AcknowledgedPercent} %");
+        if (Digests.Compared(history) == 0)
+            yield return "no digests of two nodes at one index were compared";
         foreach (var fault in faults)
         {
             var seen = Injections.GetValueOrDefault(fault);

@@ -48,7 +48,10 @@ public sealed class VerdictTests
     [Fact]
     public void A_run_counts_only_with_enough_of_everything()
     {
-        var verdict = new Verdict(new([Set(0, 1, 5), Set(2, 3, 6).Unanswered(), Get(4, 5, null), new Injection("kill", "n1", 1, 2)]), []);
+        Fact[] facts = [Set(0, 1, 5), Set(2, 3, 6).Unanswered(), Get(4, 5, null), new Injection("kill", "n1", 1, 2), new DigestReading("n1", 5, "a", 1)];
+        Assert.Contains("no digests", Assert.Single(new Verdict(new(facts), []).Shortfalls(new(3, 50, 1), "kill")), StringComparison.Ordinal);
+
+        var verdict = new Verdict(new([.. facts, new DigestReading("n2", 5, "a", 2)]), []);
         Assert.Empty(verdict.Shortfalls(new(3, 50, 1), "kill"));
         Assert.Equal(4, verdict.Shortfalls(new(4, 90, 2), "kill", "pause").Count());
         Assert.Equal(20_000, Threshold.Full.Operations);
