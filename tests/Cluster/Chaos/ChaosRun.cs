@@ -22,6 +22,7 @@ internal sealed class ChaosRun(Row row, LabCluster lab, Recording recording, int
     private static readonly TimeSpan CountLimit = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan OpeningLimit = TimeSpan.FromSeconds(45);
     private static readonly TimeSpan HearingLimit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan LockWait = Scale.Bound(TimeSpan.FromSeconds(15));
 
     private readonly Arena _arena = new(lab, recording, seed) { Pace = row.Pace };
     private Battle? _battle;
@@ -105,5 +106,10 @@ internal sealed class ChaosRun(Row row, LabCluster lab, Recording recording, int
             () => watchers.All(watcher => watcher.Heard >= last),
             HearingLimit,
             () => string.Join(", ", watchers.Select(watcher => watcher.Heard)));
+
+        // No history shows that a lock is stuck: any request without an answer may have taken it just now.
+        await using var heir = await Session.Open(_arena, Closer, lab.Nodes[0]);
+        foreach (var key in LockWorker.Keys)
+            await heir.TakeAbandoned(key, LockWait);
     }
 }

@@ -1,3 +1,4 @@
+using AdvoCache.Tests.Cluster.Chaos;
 using AdvoCache.Tests.Cluster.Histories;
 using AdvoCache.Tests.Cluster.Workloads;
 
@@ -5,12 +6,13 @@ namespace AdvoCache.Tests.Cluster.Nemesis;
 
 /// <summary>
 /// The holder of a lock hangs past the lock's time to live, or its node does with the holder's next write already under way. When it wakes,
-/// somebody else may have had the lock: its write under the old token must be refused.
+/// somebody else has been given the lock: its write under the old token must be refused.
 /// </summary>
 internal sealed class PauseHolder() : Fault("lock holder paused")
 {
     private const int Client = 900;
     private const int TtlSeconds = 1;
+    private static readonly TimeSpan RivalWait = Scale.Bound(TimeSpan.FromSeconds(5));
 
     private long _strikes;
 
@@ -22,7 +24,7 @@ internal sealed class PauseHolder() : Fault("lock holder paused")
         }
         catch (Exception loss) when (Arena.IsLoss(loss))
         {
-            // The holder lost its connection with its node's leadership, and with it the lock.
+            // The holder lost its connection with its node's leadership, and with it the lock; or the rival asked while nobody led.
         }
     }
 
@@ -40,15 +42,18 @@ internal sealed class PauseHolder() : Fault("lock holder paused")
         await Write(holder, "first");
 
         Task late = Task.CompletedTask;
+        Task rivalry = Task.CompletedTask;
         if (nodeHangs)
         {
-            await battle.During(this, $"{node.Name} hangs", HangWithWrite, past, node.Resume);
+            await battle.During(this, $"{node.Name} hangs", HangWithWrite, past, WakeAfterRival);
+            await late.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await rivalry;
             await late;
         }
         else
         {
             await battle.During(this, "client hangs", () => { }, past, () => { });
-            await rival.Ask(new Order(OperationKind.Lock, key) { TtlSeconds = TtlSeconds });
+            await rival.TakeAbandoned(key, RivalWait);
             await Write(holder, "late");
         }
 
@@ -58,9 +63,17 @@ internal sealed class PauseHolder() : Fault("lock holder paused")
             late = Write(holder, "late");
         }
 
+        // Whatever becomes of the rival, the node wakes, and the injection and the late write are recorded.
+        async Task WakeAfterRival()
+        {
+            rivalry = rival.TakeAbandoned(key, RivalWait);
+            await rivalry.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            node.Resume();
+        }
+
         // Whether it was refused when it had to be is for the checkers to say.
         Task<Operation> Write(Session session, string what) => session.Ask(
             new Order(OperationKind.Set, $"guarded-{key}") { Fence = new Fence(key, token), Value = $"\"{key}-{what}\"" },
-            Arena.AnswerPatience + past);
+            Arena.AnswerPatience + past + RivalWait);
     }
 }

@@ -8,7 +8,6 @@ namespace AdvoCache.Tests.Cluster.Workloads;
 /// </summary>
 internal sealed class LockWorker(Arena arena, int number) : Worker(arena, number)
 {
-    private const int Locks = 3;
     private const int LongestTtlSeconds = 3;
     private const int LongestWaitMs = 2_000;
     private const int MostWrites = 3;
@@ -17,9 +16,12 @@ internal sealed class LockWorker(Arena arena, int number) : Worker(arena, number
 
     private long _values;
 
+    /// <summary>The locks that all such clients contend for.</summary>
+    public static IReadOnlyList<string> Keys { get; } = ["lock0", "lock1", "lock2"];
+
     protected override async Task Step(Session session)
     {
-        var key = $"lock{Dice.Next(Locks)}";
+        var key = Keys[Dice.Next(Keys.Count)];
         var order = new Order(OperationKind.Lock, key)
         {
             TtlSeconds = 1 + Dice.Next(LongestTtlSeconds),

@@ -90,6 +90,16 @@ internal sealed class Session : IAsyncDisposable
             : throw new SessionLostException($"{_node} did not answer all", problem) { SentAwayWaiting = await WasSentAwayWaiting(operations) };
     }
 
+    /// <summary>
+    /// Takes a lock whose holders' time is over long before the wait is. Both run in cluster time, so no slowness explains a refusal: it throws.
+    /// </summary>
+    public async Task TakeAbandoned(string key, TimeSpan wait)
+    {
+        var taken = await Ask(new Order(OperationKind.Lock, key) { WaitMs = (int)wait.TotalMilliseconds }, Arena.AnswerPatience + wait);
+        if (taken.Outcome != Outcome.Done)
+            throw new InvalidOperationException($"An abandoned lock was not given: {taken}");
+    }
+
     /// <summary>Records the whole sheet, with nothing under way any more.</summary>
     public async Task ReadSheet()
     {
