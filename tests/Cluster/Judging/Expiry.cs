@@ -89,7 +89,7 @@ internal static class Expiry
             foreach (var change in ledger.Of(key))
             {
                 if (change.Kind == HeardKind.Invalidate && before?.Value is not null && !ordered.Contains(change.Index)
-                    && ledger.HeardAt.TryGetValue(change.Index, out var at) && !ledger.MayHaveGone(key, before, at, rules))
+                    && ledger.HeardAt.TryGetValue(change.Index, out var at) && !ledger.MayHaveGone(key, before, change.Index, at, rules))
                 {
                     yield return $"told as gone before its time, at {Wording.Seconds(at)}: {change}, set as {before}";
                 }

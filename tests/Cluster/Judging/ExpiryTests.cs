@@ -54,6 +54,24 @@ public sealed class ExpiryTests
         Assert.Empty(Check(Brief, Delete(800, 801).At(7), Hearing(900)));
     }
 
+    [Fact]
+    public void A_set_without_answer_explains_an_early_end_only_where_nobody_listened()
+    {
+        var unanswered = (Set(0, 1, 6) with { TtlMs = 100 }).Unanswered();
+        var told = Hearing(900);
+        Assert.Single(Check(Brief, unanswered, told));
+        Assert.Empty(Check(Brief, unanswered, told with { Index = 6 }));
+        Assert.Empty(Check(Brief, unanswered, told with { Heard = [new(HeardKind.Replicate, "k", "6", 6, Ms(800)), .. told.Heard] }));
+    }
+
+    [Fact]
+    public void A_set_without_answer_explains_a_miss_only_where_nobody_listened()
+    {
+        Fact[] missed = [Brief, (Set(0, 1, 6) with { TtlMs = 100 }).Unanswered(), Get(900, 901, null).At(7)];
+        Assert.Empty(IndexOrder.Check(new(missed), Rules.Default));
+        Assert.Single(IndexOrder.Check(new([.. missed, Hearing(0) with { Heard = [new(HeardKind.Replicate, "k", "5", 5, Ms(10))] }]), Rules.Default));
+    }
+
     private static Segment Hearing(long at) => new()
     {
         Subscriber = 1,

@@ -125,7 +125,7 @@ internal static class IndexOrder
     {
         var last = ledger.Last(key, index);
         if (value is null)
-            return last?.Value is null || ledger.MayHaveGone(key, last, by, rules) ? null : $"{key} was not found, though it was there: {last}";
+            return last?.Value is null || ledger.MayHaveGone(key, last, index, by, rules) ? null : $"{key} was not found, though it was there: {last}";
         if (last is null)
             return ledger.SetOf(value) is { Outcome: Outcome.Unknown } ? null : $"{key} = {Wording.Short(value)}, which was not set by then";
         if (last.Value == value && (version is null || last.Index == version))

@@ -35,9 +35,10 @@ internal static class Kept
 
     private static string? Lost(Ledger ledger, string key, SheetReading reading, Rules rules)
     {
-        var last = ledger.Last(key, reading.Index ?? long.MaxValue);
+        var index = reading.Index ?? long.MaxValue;
+        var last = ledger.Last(key, index);
         if (!reading.Values.TryGetValue(key, out var value))
-            return last?.Value is null || ledger.MayHaveGone(key, last, reading.Returned, rules) ? null : $"{key} is gone, last it was {last}";
+            return last?.Value is null || ledger.MayHaveGone(key, last, index, reading.Returned, rules) ? null : $"{key} is gone, last it was {last}";
         if (last?.Value == value)
             return null;
         if (ledger.SetOf(value) is not { Outcome: Outcome.Done or Outcome.Unknown } set)

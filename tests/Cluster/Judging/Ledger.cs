@@ -11,6 +11,7 @@ internal sealed class Ledger
     private readonly Change[] _changes;
     private readonly Dictionary<string, Change[]> _byKey = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Operation> _sets = new(StringComparer.Ordinal);
+    private readonly List<(long From, long To)> _told;
 
     public Ledger(History history, string sheet)
     {
@@ -36,6 +37,7 @@ internal sealed class Ledger
             }
         }
         _changes = [.. changes.Values.OrderBy(change => change.Index)];
+        _told = Told(history.Hearings.Where(hearing => hearing.Sheet == sheet));
         SortByKey(history);
     }
 
@@ -89,16 +91,35 @@ internal sealed class Ledger
         return count == 0 ? null : changes[count - 1];
     }
 
+    /// <summary>Whether subscribers listened all the way from one index to another, so that no change between them is unknown.</summary>
+    public bool IsTold(long from, long to) => from == to || _told.Exists(range => range.From <= from && to <= range.To);
+
     /// <summary>
-    /// Whether something may have made the key absent by then, though the value of <paramref name="last"/> is the last that is known of it:
-    /// its time was over, or a delete without answer, or the end of a value that was set without answer.
+    /// Whether something may have made the key absent by that index and time, though the value of <paramref name="last"/> is the last that is known of it:
+    /// its time was over, or a delete without answer, or the end of a value that was set without answer where nobody listened.
     /// </summary>
-    public bool MayHaveGone(string key, Change last, long by, Rules rules) =>
+    public bool MayHaveGone(string key, Change last, long index, long by, Rules rules) =>
         last.Value is null
         || SetOf(last.Value) is not { } set
         || rules.LivesUntil(set) <= by
         || Operations.Any(operation => operation.Outcome == Outcome.Unknown && operation.Touches(key)
-            && (operation.Kind == OperationKind.Set ? rules.LivesUntil(operation) : operation.Called) <= by);
+            && (operation.Kind == OperationKind.Set ? rules.LivesUntil(operation) <= by && !IsTold(last.Index, index) : operation.Called <= by));
+
+    /// <summary>The ranges of indexes over which at least one subscriber was told everything, merged.</summary>
+    private static List<(long From, long To)> Told(IEnumerable<Hearing> hearings)
+    {
+        var merged = new List<(long From, long To)>();
+        var ranges = hearings.SelectMany(hearing => hearing.Segments.Select((segment, place) =>
+            (From: segment.State is null ? segment.Since ?? segment.Index : segment.Index, To: Streams.Claim(hearing, place))));
+        foreach (var range in ranges.OrderBy(range => range.From))
+        {
+            if (merged.Count > 0 && range.From <= merged[^1].To)
+                merged[^1] = (merged[^1].From, Math.Max(merged[^1].To, range.To));
+            else
+                merged.Add(range);
+        }
+        return merged;
+    }
 
     private static int CountUpTo(Change[] changes, long index)
     {

@@ -12,12 +12,11 @@ internal static class Pictures
 
     public static IEnumerable<string> Disagreements(History history, IReadOnlyList<Hearing> hearings, Ledger ledger)
     {
-        var told = Told(hearings);
         Picture? before = null;
         Dictionary<string, string> content = [];
         foreach (var picture in All(history, hearings, ledger).OrderBy(picture => picture.Index))
         {
-            if (before is not null && IsTold(told, before.Index, picture.Index))
+            if (before is not null && ledger.IsTold(before.Index, picture.Index))
             {
                 foreach (var change in ledger.Between(before.Index, picture.Index))
                     change.ApplyTo(content);
@@ -58,23 +57,4 @@ internal static class Pictures
             }
         }
     }
-
-    /// <summary>The ranges of indexes over which at least one subscriber was told everything, merged.</summary>
-    private static List<(long From, long To)> Told(IReadOnlyList<Hearing> hearings)
-    {
-        var merged = new List<(long From, long To)>();
-        var ranges = hearings.SelectMany(hearing => hearing.Segments.Select((segment, place) =>
-            (From: segment.State is null ? segment.Since ?? segment.Index : segment.Index, To: Streams.Claim(hearing, place))));
-        foreach (var range in ranges.OrderBy(range => range.From))
-        {
-            if (merged.Count > 0 && range.From <= merged[^1].To)
-                merged[^1] = (merged[^1].From, Math.Max(merged[^1].To, range.To));
-            else
-                merged.Add(range);
-        }
-        return merged;
-    }
-
-    private static bool IsTold(List<(long From, long To)> told, long from, long to) =>
-        from == to || told.Exists(range => range.From <= from && to <= range.To);
 }
