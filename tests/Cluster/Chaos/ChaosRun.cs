@@ -24,6 +24,9 @@ internal sealed class ChaosRun(Row row, LabCluster lab, Recording recording, int
     private static readonly TimeSpan HearingLimit = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan LockWait = Scale.Bound(TimeSpan.FromSeconds(15));
 
+    /// <summary>How long clients go on after the faults, which come too closely for what is judged only in a calm.</summary>
+    private static readonly TimeSpan Calm = Scale.IsFull ? TimeSpan.FromSeconds(45) : TimeSpan.Zero;
+
     private readonly Arena _arena = new(lab, recording, seed) { Pace = row.Pace };
     private Battle? _battle;
 
@@ -57,6 +60,7 @@ internal sealed class ChaosRun(Row row, LabCluster lab, Recording recording, int
                 $"the run amounts to {row.Needed.Operations} operations",
                 () => recording.Operations >= row.Needed.Operations,
                 CountLimit);
+            await Task.Delay(Calm);
             await stopWork.CancelAsync();
             await Task.WhenAll(working);
             await LookLast(watchers);
@@ -91,8 +95,11 @@ internal sealed class ChaosRun(Row row, LabCluster lab, Recording recording, int
         var last = 0L;
         for (var i = 0; i < lab.Nodes.Length; i++)
         {
+            // Watchers move on and resume, so they come to hear of it even if no node broadcasts.
+            await using var listener = await Session.Open(_arena, Closer + i, lab.Nodes[i]);
             await using var session = await Session.Open(_arena, Closer + i, lab.Nodes[i]);
             last = (await session.Ask(new Order(OperationKind.Set, "last") { Value = $"\"{lab.Nodes[i].Name}\"" })).Index ?? 0;
+            await listener.Hear(last, HearingLimit);
         }
 
         foreach (var node in lab.Nodes)

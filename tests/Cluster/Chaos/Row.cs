@@ -25,7 +25,12 @@ internal sealed record Row(string Name, params IReadOnlyList<Fault> Faults)
     /// <summary>What this row alone promises.</summary>
     public IReadOnlyList<Func<Aftermath, IEnumerable<Violation>>> Promises { get; init; } = [];
 
-    public Rules Rules { get; init; } = Rules.Default;
+    public Rules Rules { get; init; } = new()
+    {
+        HeadStart = Scale.Bound(Rules.Default.HeadStart),
+        HeardWithin = Scale.Bound(Rules.Default.HeardWithin),
+        CalmMargin = Scale.Bound(Rules.Default.CalmMargin),
+    };
 
     public int Strikes => Scale.IsFull ? Full : Sample;
 

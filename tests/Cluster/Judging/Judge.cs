@@ -15,7 +15,7 @@ internal static class Judge
             .. IndexOrder.Check(history, ledgers, rules),
             .. Kept.Check(history, ledgers, rules),
             .. Locks.Check(history, rules),
-            .. Streams.Check(history, ledgers),
+            .. Streams.Check(history, ledgers, rules),
             .. Expiry.Check(history, ledgers, rules),
             .. Digests.Check(history),
         ]);

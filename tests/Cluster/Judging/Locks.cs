@@ -31,7 +31,7 @@ internal static class Locks
                 .Concat(Overlaps(holdings))
                 .Concat(LostEarly(history, holdings))
                 .Concat(HeldByNobody(all, rules))
-                .Concat(Overtaking(history, all, rules));
+                .Concat(Overtaking(history, holdings, rules));
         }
         return problems.Select(problem => new Violation(nameof(Locks), problem));
     }
@@ -153,19 +153,30 @@ internal static class Locks
                     && unlock.Connection == lockIt.Connection && lockIt.Precedes(unlock))?.Returned ?? Fact.Never);
     }
 
-    /// <summary>
-    /// Waiters get the lock in the order in which they came. When a waiter came into the queue is not told; while no fault is at work, it
-    /// was there <see cref="Rules.QueuedWithin"/> after it asked.
-    /// </summary>
-    private static IEnumerable<string> Overtaking(History history, Operation[] all, Rules rules)
+    /// <summary>Waiters get the lock in the order in which they came. A holder that renews overtakes nobody.</summary>
+    private static IEnumerable<string> Overtaking(History history, Holding[] holdings, Rules rules)
     {
-        var granted = all.Where(operation => operation is { Kind: OperationKind.Lock, Outcome: Outcome.Done, Token: not null }).ToArray();
+        var granted = Array.ConvertAll(holdings, holding => holding.Taken);
         foreach (var waiter in granted.Where(operation => operation.WaitMs > 0))
         {
-            var queued = waiter.Called + rules.QueuedWithin.Ticks;
-            var overtaker = Array.Find(granted, other => other.Connection != waiter.Connection && other.Called > queued && other.Token < waiter.Token);
-            if (overtaker is not null && !history.Injections.Any(fault => fault.At < queued && fault.Until > waiter.Called))
+            var overtaker = Array.Find(granted, other => other.Connection != waiter.Connection && other.Called > waiter.Called && other.Token < waiter.Token
+                && WasQueued(history, waiter, other.Called, rules));
+            if (overtaker is not null)
                 yield return $"a waiter was overtaken\n    {waiter.Describe()}\n    {overtaker.Describe()}";
         }
+    }
+
+    /// <summary>
+    /// When a waiter came into the queue is not told. While no fault is at work, it was there <see cref="Rules.QueuedWithin"/> after it asked;
+    /// in a calm, as soon as its node had acknowledged a write that was sent well after it, which a node that stalls does not.
+    /// </summary>
+    private static bool WasQueued(History history, Operation waiter, long by, Rules rules)
+    {
+        var queued = waiter.Called + rules.QueuedWithin.Ticks;
+        if (queued < by && !history.Injections.Any(fault => fault.At < queued && fault.Until > waiter.Called))
+            return true;
+        return rules.IsCalm(history, waiter.Called, waiter.Returned)
+            && history.Operations.Any(write => write is { IsWrite: true, Outcome: Outcome.Done } && write.Node == waiter.Node
+                && write.Called > waiter.Called + rules.HeadStart.Ticks && write.Returned < by);
     }
 }

@@ -116,6 +116,30 @@ public sealed class LocksTests
     }
 
     [Fact]
+    public void In_a_calm_a_later_write_at_its_node_shows_that_a_waiter_is_queued()
+    {
+        Operation[] overtaken =
+        [
+            Lock(1, 0, 1, 10),
+            Lock(2, 100, 1_905, 15) with { WaitMs = 2_000 },
+            Lock(3, 1_500, 1_805, 13) with { WaitMs = 2_000 },
+            Unlock(1, 1_800, 1_804, 12),
+            Unlock(3, 1_900, 1_904, 14),
+        ];
+        var write = Set(700, 705, 11).By(4);
+        Rejects([.. overtaken, write]);
+        Accepts([.. overtaken, write with { Node = "n2" }]);
+        Accepts([.. overtaken, write with { Called = Ms(200) }]);
+        Accepts([.. overtaken, write with { Returned = Ms(1_600) }]);
+        Assert.Empty(Check([.. overtaken, write, new Injection("cut", "n1", 0, Ms(50))]));
+        Assert.Empty(Check([.. overtaken, write, new LeaderSighting("n2", 2, Ms(2_000))]));
+    }
+
+    [Fact]
+    public void A_holder_that_renews_overtakes_nobody() => Accepts(
+        Lock(1, 0, 1, 10), Lock(2, 10, 8_002, 14) with { WaitMs = 60_000 }, Lock(1, 6_000, 6_001, 10).At(12), Unlock(1, 8_000, 8_001, 13));
+
+    [Fact]
     public void A_token_reset_at_a_failover_is_found() =>
         Rejects(Lock(1, 0, 1, 10_000), Unlock(1, 2, 3, 10_001), Lock(2, 4, 5, 1), Unlock(2, 6, 7, 2));
 

@@ -24,8 +24,25 @@ internal sealed record Rules
     /// <summary>While no fault is at work, a lock request that was not refused is in its queue after this time.</summary>
     public TimeSpan QueuedWithin { get; init; } = TimeSpan.FromSeconds(5);
 
+    /// <summary>In a calm, a lock request is in the log before a write that is sent to the same node this much later.</summary>
+    public TimeSpan HeadStart { get; init; } = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>In a calm, a node's subscribers have heard of a write this long after the node acknowledged it.</summary>
+    public TimeSpan HeardWithin { get; init; } = TimeSpan.FromSeconds(2);
+
+    /// <summary>How far a calm is from every fault and every new leader.</summary>
+    public TimeSpan CalmMargin { get; init; } = TimeSpan.FromSeconds(3);
+
     /// <summary>Configurations to look at for one key before its search gives up as undecided.</summary>
     public int MaxConfigurations { get; init; } = 2_000_000;
+
+    /// <summary>Whether nothing disturbed the cluster between two moments, nor shortly before or after.</summary>
+    public bool IsCalm(History history, long from, long until)
+    {
+        var (first, last) = (from - CalmMargin.Ticks, until + CalmMargin.Ticks);
+        return !history.Injections.Any(fault => fault.At < last && fault.Until > first)
+            && !history.Leaders.Any(sighting => sighting.At < last && sighting.At > first);
+    }
 
     /// <summary>The time to live that the operation asked for, in ticks.</summary>
     public long Ttl(Operation operation) =>

@@ -8,14 +8,15 @@ namespace AdvoCache.Tests.Cluster.Judging;
 /// </summary>
 internal static class Streams
 {
-    public static IEnumerable<Violation> Check(History history) => Check(history, [.. Ledger.All(history)]);
+    public static IEnumerable<Violation> Check(History history, Rules rules) => Check(history, [.. Ledger.All(history)], rules);
 
-    public static IEnumerable<Violation> Check(History history, IReadOnlyList<Ledger> ledgers)
+    public static IEnumerable<Violation> Check(History history, IReadOnlyList<Ledger> ledgers, Rules rules)
     {
         foreach (var ledger in ledgers)
         {
             var hearings = history.Hearings.Where(hearing => hearing.Sheet == ledger.Sheet).ToArray();
             var problems = ledger.Conflicts.Concat(Phantoms(ledger)).Concat(GoneForNoReason(ledger)).Concat(hearings.SelectMany(hearing => Phantoms(hearing, ledger))).Concat(hearings.SelectMany(hearing => Heard(hearing, ledger)))
+                .Concat(hearings.SelectMany(hearing => Silences(history, hearing, ledger, rules)))
                 .Concat(Pictures.Disagreements(history, hearings, ledger));
             foreach (var problem in problems)
                 yield return new(nameof(Streams), $"sheet {ledger.Sheet}: {problem}");
@@ -72,6 +73,17 @@ internal static class Streams
         }
         return next == expected.Length ? null : $"never heard {expected[next]} and {expected.Length - next - 1} more up to {claim}; it ended {segment.End}";
     }
+
+    /// <summary>In a calm, a subscriber left without having heard what its own node had long acknowledged. The next resume would hide that.</summary>
+    private static IEnumerable<string> Silences(History history, Hearing hearing, Ledger ledger, Rules rules) =>
+        from segment in hearing.Segments
+        let due = segment.Ended - rules.HeardWithin.Ticks
+        where segment.End == EndKind.ByClient && segment.Opened < due && rules.IsCalm(history, segment.Opened, segment.Ended)
+        let last = segment.Heard.Select(heard => heard.Index).Append(segment.Index).Max()
+        let missed = Array.Find(ledger.Operations, write => write is { IsWrite: true, Outcome: Outcome.Done } && write.Node == segment.Node
+            && write.Index > last && write.Returned < due)
+        where missed is not null
+        select $"subscriber {hearing.Subscriber} at {segment.Node} was left in silence until {Wording.Seconds(segment.Ended)}\n    {missed.Describe()}";
 
     /// <summary>Values that were told, but that nobody can have set.</summary>
     private static IEnumerable<string> Phantoms(Ledger ledger)

@@ -70,6 +70,20 @@ public sealed class StreamsTests
     }
 
     [Fact]
+    public void In_a_calm_a_subscriber_hears_what_its_node_acknowledged_well_before_it_left()
+    {
+        var silent = Listening(1, 10) with { Opened = Draft.Ms(10), Ended = Draft.Ms(8_000), End = EndKind.ByClient };
+        var write = Draft.Set(20, 25, 11);
+        Assert.Contains("silence", Text([silent, write]), StringComparison.Ordinal);
+        Assert.Empty(Check([silent with { Heard = [Told(11)] }, write]));
+        Assert.Empty(Check([silent with { Opened = Draft.Ms(7_000) }, write]));
+        Assert.Empty(Check([silent with { End = EndKind.Lost }, write]));
+        Assert.Empty(Check([silent, write with { Returned = Draft.Ms(7_000) }]));
+        Assert.Empty(Check([silent, write with { Node = "n2" }]));
+        Assert.Empty(Check([silent, write, new Injection("cut", "n1", 0, Draft.Ms(5))]));
+    }
+
+    [Fact]
     public void A_resume_keeps_its_epoch_and_was_asked_for()
     {
         var first = Listening(1, 10) with { End = EndKind.Lost };
@@ -156,5 +170,5 @@ public sealed class StreamsTests
 
     private static string Text(IEnumerable<Fact> facts) => string.Join('\n', Check(facts));
 
-    private static Violation[] Check(IEnumerable<Fact> facts) => [.. Streams.Check(new(facts))];
+    private static Violation[] Check(IEnumerable<Fact> facts) => [.. Streams.Check(new(facts), Rules.Default)];
 }

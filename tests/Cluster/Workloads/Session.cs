@@ -100,6 +100,17 @@ internal sealed class Session : IAsyncDisposable
             throw new InvalidOperationException($"An abandoned lock was not given: {taken}");
     }
 
+    /// <summary>Waits until this very connection has been told of the changes up to the index.</summary>
+    public Task Hear(long index, TimeSpan limit) => Eventually.Until($"{_node} broadcasts change {index}", () =>
+    {
+        while (_socket.TryTakeBroadcast(out var message))
+        {
+            if (message.Number("index") >= index)
+                return true;
+        }
+        return false;
+    }, limit);
+
     /// <summary>Records the whole sheet, with nothing under way any more.</summary>
     public async Task ReadSheet()
     {
