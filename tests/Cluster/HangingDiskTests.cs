@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using AdvoCache.Tests.Cluster.Lab;
 using AdvoCache.Tests.Support;
 using Xunit.Abstractions;
@@ -13,7 +12,7 @@ public sealed class HangingDiskTests(ITestOutputHelper output)
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     /// <summary>On a busy machine the followers would else lose their leader by chance.</summary>
-    private static readonly ImmutableDictionary<string, string> Variables = NodeSettings.With(("ADVO_ELECTION_TIMEOUT_MS", "1000"));
+    private static readonly (string, string) SlowElections = ("ADVO_ELECTION_TIMEOUT_MS", "1000");
 
     private readonly Dictionary<string, HangingDisk> _disks = new(StringComparer.Ordinal);
 
@@ -83,6 +82,25 @@ public sealed class HangingDiskTests(ITestOutputHelper output)
         hanging.GoOn();
     });
 
+    /// <summary>At first only the follower whose disk hangs can be asked, and all later reads wait behind this one.</summary>
+    [LabFact]
+    public Task A_read_that_no_follower_could_confirm_is_answered_when_one_is_back() => OnDisks(async cluster =>
+    {
+        var leader = await cluster.WaitForLeader();
+        var followers = cluster.Nodes.Remove(leader);
+        var (hanging, away) = (_disks[followers[0].DataDirectory], followers[1]);
+        await using var client = await TestClient.Open(leader, Sheet, Password);
+        hanging.Hang();
+        Assert.True((await client.Set("k", 1)).Succeeded());
+
+        away.Kill();
+        await client.Send(new { action = "get", key = "k" });
+        await away.Restart();
+
+        Assert.Equal(1, (await client.Reply()).Number("value"));
+        hanging.GoOn();
+    }, ("ADVO_REQUEST_TIMEOUT_MS", "60000"), ("ADVO_ISOLATION_MS", "60000"));
+
     /// <summary>The leader stops waiting for such followers, which must not pass for their answer.</summary>
     [LabFact]
     public Task No_write_is_acknowledged_while_the_disks_of_both_followers_hang() => OnDisks(async cluster =>
@@ -118,14 +136,14 @@ public sealed class HangingDiskTests(ITestOutputHelper output)
         return disks;
     }
 
-    private async Task OnDisks(Func<TestCluster, Task> play)
+    private async Task OnDisks(Func<TestCluster, Task> play, params (string, string)[] variables)
     {
         if (!HangingDisk.IsPossible)
         {
             output.WriteLine("Skipped: there are no loop devices here, on which the test lays its disks.");
             return;
         }
-        await using var cluster = await TestCluster.Start(3, Variables, directory => _disks.Add(directory, new(directory)));
+        await using var cluster = await TestCluster.Start(3, NodeSettings.With([SlowElections, .. variables]), directory => _disks.Add(directory, new(directory)));
         try
         {
             await play(cluster);

@@ -180,7 +180,10 @@ internal sealed class RaftMember(RaftNode raft, DurableLog log, RaftDialer diale
         try
         {
             session = await OpenAsync(token).WaitAsync(electionTimeout, token);
-            return session.HasHangingDisk(Patience) ? NoAnswerYet : await HearAsync(session, session.AskAsync(message), token);
+            if (!session.HasHangingDisk(Patience))
+                return await HearAsync(session, session.AskAsync(message), token);
+            session.StallRounds();
+            return NoAnswerYet;
         }
         catch (Exception failed) when (failed is not OperationCanceledException || !token.IsCancellationRequested)
         {

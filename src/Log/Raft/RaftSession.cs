@@ -148,6 +148,16 @@ internal sealed class RaftSession : IDisposable
         }
     }
 
+    /// <summary>To be called again and again while the member's disk hangs, for the reads that wait for its answer.</summary>
+    internal void StallRounds()
+    {
+        lock (_gate)
+        {
+            foreach (var round in _questions.SelectMany(static question => question.Rounds).Concat(_rounds))
+                round.Stall();
+        }
+    }
+
     /// <summary>To be called when an entry was committed: the member is told if nothing else is about to.</summary>
     internal void Tell(long term)
     {

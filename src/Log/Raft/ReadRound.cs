@@ -21,6 +21,15 @@ internal sealed class ReadRound(int others, int needed)
     internal void Miss()
     {
         if (Interlocked.Increment(ref _missed) == others - needed + 1)
-            ThreadPool.UnsafeQueueUserWorkItem(static done => done.TrySetException(new RouteClosedException()), _done, preferLocal: false);
+            Fail();
     }
+
+    /// <summary>One may never answer. If another will not, the round fails: only a new one asks that other again.</summary>
+    internal void Stall()
+    {
+        if (Volatile.Read(ref _missed) > 0 && !Done.IsCompleted)
+            Fail();
+    }
+
+    private void Fail() => ThreadPool.UnsafeQueueUserWorkItem(static done => done.TrySetException(new RouteClosedException()), _done, preferLocal: false);
 }
