@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
 using AdvoCache.Client;
 
 namespace AdvoCache.Extensions.Caching;
@@ -17,7 +16,7 @@ internal sealed class SupersededValues(AdvoCacheClient client)
     {
         try
         {
-            if (client.TryGetRaw(key, out var json) && ArrayOf(json) is { } value)
+            if (client.TryGetRaw(key, out var json) && StoredValue.ArrayOf(json) is { } value)
                 _values.TryAdd(value, null);
         }
         catch (AdvoCacheException)
@@ -26,7 +25,5 @@ internal sealed class SupersededValues(AdvoCacheClient client)
         }
     }
 
-    internal bool Contains(ReadOnlyMemory<byte> json) => ArrayOf(json) is { } value && _values.TryGetValue(value, out _);
-
-    private static byte[]? ArrayOf(ReadOnlyMemory<byte> json) => MemoryMarshal.TryGetArray(json, out var stored) ? stored.Array : null;
+    internal bool Contains(ReadOnlyMemory<byte> json) => StoredValue.ArrayOf(json) is { } value && _values.TryGetValue(value, out _);
 }

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
 using AdvoCache.Client;
 using AdvoCache.Extensions.Caching.Packing;
 using Microsoft.Extensions.Logging;
@@ -65,7 +64,7 @@ internal sealed class Renewals : IDisposable, IAsyncDisposable
     /// <summary>Notes a use. The task is that of the renewal if that is due now.</summary>
     internal Task Use(string key, ReadOnlyMemory<byte> json, Lifetime lifetime, long now)
     {
-        if (!lifetime.CanSlide || _end.IsCancellationRequested || !MemoryMarshal.TryGetArray(json, out var stored) || stored.Array is not { } value)
+        if (!lifetime.CanSlide || _end.IsCancellationRequested || StoredValue.ArrayOf(json) is not { } value)
             return Task.CompletedTask;
         var uses = _uses.GetOrCreateValue(value);
         lock (uses)
@@ -81,7 +80,7 @@ internal sealed class Renewals : IDisposable, IAsyncDisposable
     /// <summary>Whether this process knows of a use, not told to the cluster yet, that makes the value live on.</summary>
     internal bool OutlivesItsEnd(ReadOnlyMemory<byte> json, Lifetime lifetime, long now)
     {
-        if (!lifetime.CanSlide || !MemoryMarshal.TryGetArray(json, out var stored) || stored.Array is not { } value || !_uses.TryGetValue(value, out var uses))
+        if (!lifetime.CanSlide || StoredValue.ArrayOf(json) is not { } value || !_uses.TryGetValue(value, out var uses))
             return false;
         lock (uses)
             return !lifetime.UsedAt(uses.Last).IsOver(now);
