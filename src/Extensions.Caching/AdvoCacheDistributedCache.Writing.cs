@@ -41,8 +41,9 @@ public sealed partial class AdvoCacheDistributedCache
         ArgumentNullException.ThrowIfNull(key);
         ArgumentNullException.ThrowIfNull(options);
         // One that is too large is not copied together first.
-        var bytes = value.IsSingleSegment ? value.FirstSpan : value.Length > _options.MaxValueBytes ? throw TooLarge(nameof(value), value.Length, "more") : value.ToArray();
-        return new(WriteAsync(key, bytes, options, token));
+        if (!value.IsSingleSegment && value.Length > _options.MaxValueBytes)
+            return new(RefuseAsync(key, TooLarge(nameof(value), value.Length, "more"), token));
+        return new(WriteAsync(key, value.IsSingleSegment ? value.FirstSpan : value.ToArray(), options, token));
     }
 
     /// <summary>Removes a value, if there is one, and returns when that is committed.</summary>
@@ -81,13 +82,21 @@ public sealed partial class AdvoCacheDistributedCache
             return Task.FromCanceled(token);
         // Before it is packed: that takes memory in proportion, and nothing becomes smaller by it.
         if (value.Length > _options.MaxValueBytes)
-            throw TooLarge(nameof(value), value.Length, "more");
+            return RefuseAsync(key, TooLarge(nameof(value), value.Length, "more"), token);
         var now = _options.Time.GetUtcNow();
         var lifetime = Lifetime.From(options, now);
         var json = Envelope.Write(lifetime, value);
         if (json.Length > _options.MaxValueBytes)
-            throw TooLarge(nameof(value), value.Length, $"{json.Length}");
+            return RefuseAsync(key, TooLarge(nameof(value), value.Length, $"{json.Length}"), token);
         return _client.SetRawAsync(KeyOf(key), json, new() { TimeToLive = lifetime.TimeToLive(now.ToUnixTimeMilliseconds()) }, token);
+    }
+
+    private Task RefuseAsync(string key, ArgumentException tooLarge, CancellationToken token)
+    {
+        if (!RemovesWhenTooLarge)
+            throw tooLarge;
+        _logger.NotShared(tooLarge.Message);
+        return RemoveAsync(key, token);
     }
 
     private async Task TellOfFailureAsync(string key, Task writing)

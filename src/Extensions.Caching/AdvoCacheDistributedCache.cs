@@ -46,6 +46,11 @@ public sealed partial class AdvoCacheDistributedCache : IBufferDistributedCache,
     /// <summary>Null: a value whose write or removal failed is read on.</summary>
     internal SupersededValues? Superseded { get; init; }
 
+    /// <summary>
+    /// Whether a value that is too large removes the one before it instead of being refused: for a cache in front that tells other processes of no write that failed.
+    /// </summary>
+    internal bool RemovesWhenTooLarge { get; init; }
+
     private long Now => _options.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>Ends what is planned for sliding expirations. The client is left alone.</summary>

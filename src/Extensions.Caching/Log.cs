@@ -13,4 +13,7 @@ internal static partial class Log
 
     [LoggerMessage(3, LogLevel.Warning, "A sliding expiration could not be moved; the next read tries again: {Reason}")]
     internal static partial void NotRenewed(this ILogger logger, string reason);
+
+    [LoggerMessage(4, LogLevel.Warning, "A value is not shared, and the one before it is removed: {Reason}")]
+    internal static partial void NotShared(this ILogger logger, string reason);
 }

@@ -13,7 +13,7 @@ public sealed class AdvoCacheDistributedLocker : IFusionCacheDistributedLocker
     /// <summary>FusionCache may want to wait for ever.</summary>
     private static readonly TimeSpan MaxWait = TimeSpan.FromDays(1);
 
-    /// <summary>What finding a node may take beside the wait for whoever holds the lock. A caller with a limit of its own would rather go on without the lock.</summary>
+    /// <summary>What finding a node and hearing its news may take beside the wait for whoever holds the lock. A caller with a limit of its own would rather go on without the lock.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);
 
     private readonly AdvoCacheClient _client;
@@ -46,16 +46,19 @@ public sealed class AdvoCacheDistributedLocker : IFusionCacheDistributedLocker
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
         if (isLimited)
             limit.CancelAfter(wait + Grace);
-        HeldLock? held;
         try
         {
-            held = await _client.LockAsync(name, new() { TimeToLive = _options.LockTimeToLive, Wait = wait }, limit.Token).ConfigureAwait(false);
+            return await TakeAsync(name, key, wait, limit.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)
         {
             return null;
         }
-        if (held is null)
+    }
+
+    private async Task<FusionLock?> TakeAsync(string name, string key, TimeSpan wait, CancellationToken token)
+    {
+        if (await _client.LockAsync(name, new() { TimeToLive = _options.LockTimeToLive, Wait = wait }, token).ConfigureAwait(false) is not { } held)
             return null;
         _ = FreeLaterAsync(held);
         try
@@ -69,7 +72,8 @@ public sealed class AdvoCacheDistributedLocker : IFusionCacheDistributedLocker
         }
         catch
         {
-            await held.DisposeAsync().ConfigureAwait(false);
+            // Not awaited: its node may be the one that does not answer.
+            _ = held.DisposeAsync().AsTask();
             throw;
         }
     }

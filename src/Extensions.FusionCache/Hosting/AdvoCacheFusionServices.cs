@@ -33,6 +33,7 @@ public static class AdvoCacheFusionServices
         {
             WriteFailed = provider.GetRequiredKeyedService<AdvoCacheDistributedLocker>(cacheName).WriteFailed,
             Superseded = new(provider.ClientOf(options.Cache)),
+            RemovesWhenTooLarge = true,
         });
         return builder
             .WithDistributedCache(provider => provider.GetRequiredKeyedService<AdvoCacheDistributedCache>(cacheName))

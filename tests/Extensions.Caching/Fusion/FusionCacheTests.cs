@@ -18,6 +18,21 @@ public sealed class FusionCacheTests(NodeFixture fixture) : TwoFusionProcesses(f
         Assert.Equal("made", await Other.Cache.GetOrSetAsync<string>("k", static _ => throw new InvalidOperationException("It is there.")));
     }
 
+    /// <summary>The second has few enough bytes until it is packed.</summary>
+    [Theory]
+    [InlineData('x', FusionProcess.MaxValueBytes + 1)]
+    [InlineData('\\', (FusionProcess.MaxValueBytes / 2) - 500)]
+    public async Task A_value_too_large_to_be_shared_ends_the_one_before_it(char filling, int length)
+    {
+        var large = new string(filling, length);
+        await Other.Cache.SetAsync("k", "old");
+
+        await One.Cache.SetAsync("k", large);
+
+        await Eventually.Until("the other has none", async () => !(await Other.Cache.TryGetAsync<string>("k")).HasValue);
+        Assert.Equal(large, One.InMemory("k"));
+    }
+
     [Fact]
     public async Task Of_many_that_miss_one_runs_its_factory()
     {

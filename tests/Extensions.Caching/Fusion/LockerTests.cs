@@ -30,6 +30,21 @@ public sealed class LockerTests
     }
 
     [Fact]
+    public async Task A_limit_counts_for_the_wait_for_the_news_too()
+    {
+        var sheet = NodeFixture.NewName();
+        await using var node = await RelayedNode.StartAsync();
+        await using var late = await AdvoCacheClient.ConnectAsync(NodeFixture.OptionsFor(node.Relayed, sheet));
+        await using var other = await AdvoCacheClient.ConnectAsync(NodeFixture.OptionsFor(node.Direct, sheet));
+        node.Relay.HoldUp();
+
+        Assert.Null(await AcquireAsync(new(late), TimeSpan.Zero));
+
+        Assert.NotNull(await AcquireAsync(new(other), Eventually.DefaultTimeout));
+        node.Relay.LetGo();
+    }
+
+    [Fact]
     public async Task A_lock_that_others_hold_is_not_had_in_time()
     {
         var sheet = NodeFixture.NewName();
