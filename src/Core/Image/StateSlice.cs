@@ -37,6 +37,9 @@ public sealed class StateSlice
     /// <summary>The number of the sheet to go on from; 0 when there is none behind these.</summary>
     public SheetNumber Next { get; }
 
+    /// <summary>The number of the last sheet that the whole state has made.</summary>
+    public SheetNumber Newest => new(Store.LastSheetNumber);
+
     internal SheetStore Store { get; }
 
     internal SheetNumber From { get; }

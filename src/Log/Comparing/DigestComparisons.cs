@@ -15,11 +15,12 @@ internal sealed class DigestComparisons(string self, ILogger logger)
 
     private readonly Queue<DigestComparison> _kept = new();
     private long _lastEntry;
+    private SheetNumber _endOfRound;
 
     /// <summary>Where a node that went astray leaves its mark; none in tests.</summary>
     internal string? DataDirectory { get; init; }
 
-    /// <summary>Where the last slice ended.</summary>
+    /// <summary>Where the next slice begins.</summary>
     internal SheetNumber Next { get; private set; }
 
     /// <summary>The entry of the last comparison in which all who took part had the same digest.</summary>
@@ -28,10 +29,20 @@ internal sealed class DigestComparisons(string self, ILogger logger)
     /// <summary>The entry of the last comparison in which digests differed.</summary>
     internal long LastDiffering { get; private set; }
 
-    /// <summary>An entry ordered a comparison. True: it is one of this process's time in the cluster, and this node is to report its digest.</summary>
-    internal bool TryBegin(long entry, LogIndex index, SheetNumber next, bool isLive)
+    /// <summary>
+    /// A slice ended before <paramref name="next"/>. A round ends with the sheet that was the <paramref name="newest"/> at its start: new ones may come faster than
+    /// slices, and the old ones would never have their turn again.
+    /// </summary>
+    internal void Advance(SheetNumber next, SheetNumber newest)
     {
-        Next = next;
+        if (Next == default)
+            _endOfRound = newest;
+        Next = next.Value > _endOfRound.Value ? default : next;
+    }
+
+    /// <summary>An entry ordered a comparison. True: it is one of this process's time in the cluster, and this node is to report its digest.</summary>
+    internal bool TryBegin(long entry, LogIndex index, bool isLive)
+    {
         // Two leaders' orders can meet in an entry, which names one comparison only: the first, on every node.
         var isFirst = entry > _lastEntry;
         _lastEntry = entry;

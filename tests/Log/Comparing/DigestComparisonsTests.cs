@@ -130,8 +130,20 @@ public sealed class DigestComparisonsTests
         Hear(7, "n3", Right);
         Assert.Empty(_reported);
         Assert.Equal((0, 0), (_comparisons.LastAgreed, _comparisons.LastDiffering));
-        // But the rounds go on where it ended.
-        Assert.Equal(new(8), _comparisons.Next);
+    }
+
+    [Fact]
+    public void Old_sheets_have_their_turn_again_while_new_ones_come_faster_than_slices()
+    {
+        var begins = new List<long>();
+
+        for (var newest = 4; begins.Count < 11; newest += 3)
+        {
+            begins.Add(_comparisons.Next.Value);
+            _comparisons.Advance(new(_comparisons.Next.Value + 2), new(newest));
+        }
+
+        Assert.Equal([0, 2, 4, 0, 2, 4, 6, 8, 10, 12, 0], begins);
     }
 
     [Fact]
@@ -193,7 +205,7 @@ public sealed class DigestComparisonsTests
         Hear(entry, "n1", digest);
     }
 
-    private bool Begin(long entry, bool isLive = true) => _comparisons.TryBegin(entry, new(100), new(8), isLive);
+    private bool Begin(long entry, bool isLive = true) => _comparisons.TryBegin(entry, new(100), isLive);
 
     private void Hear(long entry, string node, string digest, long form = StateSlice.Form)
         => _comparisons.Reported(new(entry, node, form, digest), _nodes);
