@@ -89,9 +89,13 @@ internal sealed class Admission(MemberDirectory members, ReadOnlyMemory<byte> se
         else if (silent.Length == 0 && standings.Count(static standing => standing is { Kind: StandingKind.Member }) * 2 < members.Table.Voters.Count())
             Wait(MajorityLost(others, standings));
         else
-            Wait("this node has no log and waits for a leader to join; there is none at the moment");
+            Wait(NoLeader(silent));
         return false;
     }
+
+    /// <summary>One that is silent may lead, at another address than this node's settings have.</summary>
+    private static string NoLeader(string[] silent) => "this node has no log and waits for a leader to join; "
+        + (silent.Length == 0 ? "there is none at the moment" : $"{string.Join(" and ", silent)} does not answer at the address in ADVO_MEMBERS, and no other leads");
 
     private static string MajorityLost(ClusterMember[] others, Standing?[] standings)
     {
