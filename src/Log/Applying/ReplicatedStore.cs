@@ -210,12 +210,8 @@ internal sealed class ReplicatedStore : IEntryApplier, ICommandObserver
         var answered = false;
         if (_store.MembersVersion != _membersVersion)
             NoticeMembers();
-        if (_store.ToCompare is { } slice)
-        {
-            Comparisons.Advance(slice.Next, slice.Newest);
-            if (Comparisons.TryBegin(_reaches.Entry, reply.Index, isLive: _joinedRun != NodeRun.None))
-                DigestOrdered(_reaches.Entry, slice);
-        }
+        if (_store.ToCompare is { } slice && Comparisons.TryBegin(_reaches.Entry, reply.Index, slice.Next, slice.Newest, isLive: _joinedRun != NodeRun.None))
+            DigestOrdered(_reaches.Entry, slice);
         if (_store.DigestReport is { } report)
             Comparisons.Reported(report, _store.Nodes);
         if (_ownRuns.Contains(run) && _submissions.Settle(request) is { } submission)

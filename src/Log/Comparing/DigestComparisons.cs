@@ -29,20 +29,10 @@ internal sealed class DigestComparisons(string self, ILogger logger)
     /// <summary>The entry of the last comparison in which digests differed.</summary>
     internal long LastDiffering { get; private set; }
 
-    /// <summary>
-    /// A slice ended before <paramref name="next"/>. A round ends with the sheet that was the <paramref name="newest"/> at its start: new ones may come faster than
-    /// slices, and the old ones would never have their turn again.
-    /// </summary>
-    internal void Advance(SheetNumber next, SheetNumber newest)
-    {
-        if (Next == default)
-            _endOfRound = newest;
-        Next = next.Value > _endOfRound.Value ? default : next;
-    }
-
     /// <summary>An entry ordered a comparison. True: it is one of this process's time in the cluster, and this node is to report its digest.</summary>
-    internal bool TryBegin(long entry, LogIndex index, bool isLive)
+    internal bool TryBegin(long entry, LogIndex index, SheetNumber next, SheetNumber newest, bool isLive)
     {
+        Advance(next, newest);
         // Two leaders' orders can meet in an entry, which names one comparison only: the first, on every node.
         var isFirst = entry > _lastEntry;
         _lastEntry = entry;
@@ -73,6 +63,17 @@ internal sealed class DigestComparisons(string self, ILogger logger)
 
     /// <summary>The state was replaced: what was taken of the former one proves nothing any more.</summary>
     internal void Forget() => _kept.Clear();
+
+    /// <summary>
+    /// A slice ended before <paramref name="next"/>. A round ends with the sheet that was the <paramref name="newest"/> at its start: new ones may come faster than
+    /// slices, and the old ones would never have their turn again.
+    /// </summary>
+    private void Advance(SheetNumber next, SheetNumber newest)
+    {
+        if (Next == default)
+            _endOfRound = newest;
+        Next = next.Value > _endOfRound.Value ? default : next;
+    }
 
     /// <summary>Says what came of a comparison: when all have reported, or when the next one begins. A difference is told once, also if a late report brings it.</summary>
     private void Tell(DigestComparison comparison)

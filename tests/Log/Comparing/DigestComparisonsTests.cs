@@ -130,6 +130,8 @@ public sealed class DigestComparisonsTests
         Hear(7, "n3", Right);
         Assert.Empty(_reported);
         Assert.Equal((0, 0), (_comparisons.LastAgreed, _comparisons.LastDiffering));
+        // But the rounds go on where it ended.
+        Assert.Equal(new(8), _comparisons.Next);
     }
 
     [Fact]
@@ -140,7 +142,7 @@ public sealed class DigestComparisonsTests
         for (var newest = 4; begins.Count < 11; newest += 3)
         {
             begins.Add(_comparisons.Next.Value);
-            _comparisons.Advance(new(_comparisons.Next.Value + 2), new(newest));
+            _comparisons.TryBegin(entry: begins.Count, new(100), new(_comparisons.Next.Value + 2), new(newest), isLive: true);
         }
 
         Assert.Equal([0, 2, 4, 0, 2, 4, 6, 8, 10, 12, 0], begins);
@@ -205,7 +207,7 @@ public sealed class DigestComparisonsTests
         Hear(entry, "n1", digest);
     }
 
-    private bool Begin(long entry, bool isLive = true) => _comparisons.TryBegin(entry, new(100), isLive);
+    private bool Begin(long entry, bool isLive = true) => _comparisons.TryBegin(entry, new(100), next: new(8), newest: new(9), isLive);
 
     private void Hear(long entry, string node, string digest, long form = StateSlice.Form)
         => _comparisons.Reported(new(entry, node, form, digest), _nodes);
