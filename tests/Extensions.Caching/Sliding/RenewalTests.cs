@@ -268,7 +268,9 @@ public sealed class RenewalTests : IDisposable
     public async Task A_use_that_could_not_be_told_is_told_later()
     {
         await using var node = await RelayedNode.StartAsync();
-        await using var client = await AdvoCacheClient.ConnectAsync(NodeFixture.OptionsFor(node.Relayed, _prefix) with { RequestTimeout = TimeSpan.FromSeconds(2) });
+        // The short timeout is for the outage: a node that has just started may take longer to open its first sheet.
+        await using var client = AdvoCacheClient.Start(NodeFixture.OptionsFor(node.Relayed, _prefix) with { RequestTimeout = TimeSpan.FromSeconds(2) });
+        await client.WaitUntilLoadedAsync().WaitAsync(NodeProcess.ReadyTimeout);
         var time = new CountedTimers(_clock);
         await using var cache = new AdvoCacheDistributedCache(client, new() { KeyPrefix = _prefix, Time = time });
         await cache.SetAsync("k", Value, Minute);
