@@ -18,7 +18,6 @@ public sealed class AdvoCacheDistributedLocker : IFusionCacheDistributedLocker
 
     private readonly AdvoCacheClient _client;
     private readonly AdvoCacheFusionOptions _options;
-    private readonly HeldLocks _held = new();
 
     /// <summary>Takes locks by way of a client, which stays the caller's to dispose.</summary>
     public AdvoCacheDistributedLocker(AdvoCacheClient client, AdvoCacheFusionOptions? options = null)
@@ -29,8 +28,8 @@ public sealed class AdvoCacheDistributedLocker : IFusionCacheDistributedLocker
         _options.Validate();
     }
 
-    /// <summary>To be told of writes to the second level that fail.</summary>
-    internal Action<string> WriteFailed => _held.FreeAfterFailedWrite;
+    /// <summary>To be told of writes to the second level that fail or are skipped.</summary>
+    internal HeldLocks Held { get; } = new();
 
     /// <summary>Takes a lock. Null: others held it all the time.</summary>
     /// <exception cref="AdvoCacheException">The cluster could not be asked.</exception>
@@ -66,8 +65,8 @@ public sealed class AdvoCacheDistributedLocker : IFusionCacheDistributedLocker
             // The lock has a connection of its own, which may be ahead of the one that the local copy follows. The answer to a read comes behind all that was
             // committed before it was asked; what it says does not matter.
             await _client.FetchAsync(name, token).ConfigureAwait(false);
-            var taken = new FusionLock(held, key, _held);
-            _held.Add(taken);
+            var taken = new FusionLock(held, key, Held);
+            Held.Add(taken);
             return taken;
         }
         catch

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using ZiggyCreatures.Caching.Fusion.Events;
 
 namespace AdvoCache.Extensions.FusionCache;
 
@@ -6,6 +7,7 @@ namespace AdvoCache.Extensions.FusionCache;
 internal sealed class HeldLocks
 {
     private readonly ConcurrentDictionary<WeakReference<FusionLock>, string> _keys = [];
+    private volatile bool _isCircuitOpen;
 
     internal void Add(FusionLock held) => _keys[held.Weakly] = held.Key;
 
@@ -16,11 +18,25 @@ internal sealed class HeldLocks
     /// the lock of a key that is the end of another may go too; it costs that one a second run of the factory at worst.
     /// </summary>
     internal void FreeAfterFailedWrite(string secondLevelKey)
+        => Free(key => secondLevelKey.EndsWith(key, StringComparison.Ordinal) || secondLevelKey.StartsWith(key, StringComparison.Ordinal));
+
+    /// <summary>FusionCache also forgets a lock whose write it never begins: when the value cannot be serialized, and while its circuit breaker is open.</summary>
+    internal void FreeAfterSkippedWrites(FusionCacheEventsHub events)
+    {
+        events.Distributed.SerializationError += (_, entry) => Free(entry.Key.Equals);
+        events.Distributed.CircuitBreakerChange += (_, circuit) => _isCircuitOpen = !circuit.IsClosed;
+        events.Set += (_, entry) =>
+        {
+            if (_isCircuitOpen)
+                Free(entry.Key.Equals);
+        };
+    }
+
+    private void Free(Predicate<string> concerns)
     {
         foreach (var (reference, key) in _keys)
         {
-            var concerns = secondLevelKey.EndsWith(key, StringComparison.Ordinal) || secondLevelKey.StartsWith(key, StringComparison.Ordinal);
-            if (concerns && reference.TryGetTarget(out var held))
+            if (concerns(key) && reference.TryGetTarget(out var held))
                 _ = held.DisposeAsync().AsTask();
         }
     }

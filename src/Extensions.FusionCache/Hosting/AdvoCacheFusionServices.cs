@@ -31,7 +31,7 @@ public static class AdvoCacheFusionServices
             options.Cache with { KeyPrefix = Names.Entries(options, cacheName) },
             provider.GetService<ILogger<AdvoCacheDistributedCache>>())
         {
-            WriteFailed = provider.GetRequiredKeyedService<AdvoCacheDistributedLocker>(cacheName).WriteFailed,
+            WriteFailed = LockerOf(provider).Held.FreeAfterFailedWrite,
             Superseded = new(provider.ClientOf(options.Cache)),
             RemovesWhenTooLarge = true,
         });
@@ -39,6 +39,9 @@ public static class AdvoCacheFusionServices
             .WithDistributedCache(provider => provider.GetRequiredKeyedService<AdvoCacheDistributedCache>(cacheName))
             .WithBackplane(provider => new AdvoCacheBackplane(
                 provider.ClientOf(options.Cache), options, provider.GetService<ILogger<AdvoCacheBackplane>>()))
-            .WithDistributedLocker(provider => provider.GetRequiredKeyedService<AdvoCacheDistributedLocker>(cacheName));
+            .WithDistributedLocker(LockerOf)
+            .WithPostSetup((provider, cache) => LockerOf(provider).Held.FreeAfterSkippedWrites(cache.Events));
+
+        AdvoCacheDistributedLocker LockerOf(IServiceProvider provider) => provider.GetRequiredKeyedService<AdvoCacheDistributedLocker>(cacheName);
     }
 }

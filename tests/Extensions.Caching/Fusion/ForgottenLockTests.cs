@@ -12,12 +12,56 @@ public sealed class ForgottenLockTests(NodeFixture fixture) : TwoFusionProcesses
 {
     private static readonly string TooLarge = new('x', FusionProcess.MaxValueBytes + 1);
 
+    /// <summary>The second level refuses an expiration that is not in the future.</summary>
+    private static readonly FusionCacheEntryOptions Expired = new() { DistributedCacheDuration = TimeSpan.FromTicks(1), ReThrowDistributedCacheExceptions = true };
+
     [Fact]
     public async Task A_value_that_is_too_large_for_the_second_level_blocks_nobody()
     {
-        Assert.Equal(TooLarge, await One.Cache.GetOrSetAsync<string>("k", static _ => Task.FromResult(TooLarge)));
+        await AssertBlocksNobodyAsync(static async cache => Assert.Equal(TooLarge, await cache.GetOrSetAsync<string>("k", static _ => Task.FromResult(TooLarge))));
+    }
 
-        Assert.Equal("small", await Other.Cache.GetOrSetAsync<string>("k", static _ => Task.FromResult("small")).AsTask().WaitAsync(Eventually.DefaultTimeout));
+    [Fact]
+    public async Task A_value_that_cannot_be_serialized_blocks_nobody()
+    {
+        await AssertBlocksNobodyAsync(static cache => Assert.ThrowsAsync<FusionCacheSerializationException>(async () => await cache.GetOrSetAsync("k", double.NaN)));
+    }
+
+    [Fact]
+    public async Task A_value_that_is_refused_before_it_is_sent_blocks_nobody()
+    {
+        await AssertBlocksNobodyAsync(static cache => Assert.ThrowsAsync<FusionCacheDistributedCacheException>(async () => await cache.GetOrSetAsync("k", "mine", Expired)));
+    }
+
+    [Fact]
+    public async Task A_value_that_is_made_while_the_circuit_breaker_is_open_blocks_nobody()
+    {
+        await AssertBlocksNobodyAsync(static async cache =>
+        {
+            await Assert.ThrowsAsync<FusionCacheDistributedCacheException>(async () => await cache.SetAsync("opens", "mine", Expired));
+            await cache.GetOrSetAsync("k", "mine");
+        });
+    }
+
+    [Fact]
+    public async Task A_lock_is_kept_while_its_value_is_written_in_the_background()
+    {
+        await using var node = await RelayedNode.StartAsync();
+        await using var slow = await FusionProcess.StartAsync(NodeFixture.OptionsFor(node.Relayed, Sheet));
+        await using var other = await FusionProcess.StartAsync(NodeFixture.OptionsFor(node.Direct, Sheet));
+        await slow.Cache.GetOrSetAsync<string>("k", MakeAsync, static options => options.AllowBackgroundDistributedCacheOperations = true);
+        var name = Assert.Single(await other.Client.LocksAsync()).Name;
+
+        await using var taken = await other.Client.LockAsync(name, new() { Wait = TimeSpan.FromMilliseconds(200) });
+        node.Relay.LetGo();
+
+        Assert.Null(taken);
+
+        Task<string> MakeAsync(CancellationToken token)
+        {
+            node.Relay.HoldUp();
+            return Task.FromResult("mine");
+        }
     }
 
     [Fact]
@@ -44,6 +88,20 @@ public sealed class ForgottenLockTests(NodeFixture fixture) : TwoFusionProcesses
         await Eventually.Until("another gets it", async () => await AcquireAsync(new(Other.Client)) is not null);
 
         GC.KeepAlive(kept);
+    }
+
+    private async Task AssertBlocksNobodyAsync(Func<IFusionCache, Task> miss)
+    {
+        // A lock that is watched is not freed by the garbage collector.
+        await using var forgetful = await FusionProcess.StartAsync(NodeFixture.OptionsFor(Fixture.Node, Sheet), watch: static locker => new WatchedLocker(locker), configure: static options =>
+        {
+            options.DistributedCacheCircuitBreakerDuration = TimeSpan.FromHours(1);
+            options.EnableSyncEventHandlersExecution = true;
+        });
+
+        await miss(forgetful.Cache);
+
+        Assert.Equal("theirs", await Other.Cache.GetOrSetAsync("k", "theirs").AsTask().WaitAsync(Eventually.DefaultTimeout));
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]

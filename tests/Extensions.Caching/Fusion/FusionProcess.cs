@@ -29,12 +29,15 @@ public sealed class FusionProcess : IAsyncDisposable
     /// <param name="name">The name of the cache.</param>
     /// <param name="isStrict">Whether failures of the second level, the backplane and the locker reach the caller, which FusionCache only logs otherwise.</param>
     /// <param name="watch">Puts something before the locker.</param>
+    /// <param name="configure">Changes the options of FusionCache.</param>
     public static async Task<FusionProcess> StartAsync(
-        AdvoCacheClientOptions client, string name = "cache", bool isStrict = false, Func<AdvoCacheDistributedLocker, IFusionCacheDistributedLocker>? watch = null)
+        AdvoCacheClientOptions client, string name = "cache", bool isStrict = false, Func<AdvoCacheDistributedLocker, IFusionCacheDistributedLocker>? watch = null,
+        Action<FusionCacheOptions>? configure = null)
     {
         var services = new ServiceCollection();
         services.AddFusionCache(name)
             .WithOptions(static options => options.WaitForInitialBackplaneSubscribe = true)
+            .WithOptions(options => configure?.Invoke(options))
             .WithDefaultEntryOptions(options =>
             {
                 options.Duration = TimeSpan.FromMinutes(10);

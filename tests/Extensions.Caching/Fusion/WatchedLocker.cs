@@ -3,7 +3,7 @@ using AdvoCache.Extensions.FusionCache;
 using Microsoft.Extensions.Logging;
 using ZiggyCreatures.Caching.Fusion.Locking.Distributed;
 
-namespace AdvoCache.Tests.Extensions.Caching.Failover;
+namespace AdvoCache.Tests.Extensions.Caching.Fusion;
 
 /// <summary>The locker of one process, and what it holds: a factory cannot be told that its lock is lost, a test wants to know.</summary>
 internal sealed class WatchedLocker(AdvoCacheDistributedLocker locker) : IFusionCacheDistributedLocker
