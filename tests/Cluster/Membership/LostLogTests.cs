@@ -72,6 +72,23 @@ public sealed class LostLogTests(ITestOutputHelper output) : ClusterTest(output)
     }
 
     [Fact]
+    public async Task A_node_that_lost_its_log_names_the_member_that_it_cannot_reach()
+    {
+        var (empty, silent) = (Cluster.Nodes[1], Cluster.Nodes[2]);
+        await Write(Cluster.Nodes[0], 0);
+        silent.Kill();
+        empty.Kill();
+        Wipe(empty);
+
+        empty.Start();
+
+        await Eventually.Until(
+            "it says who is silent",
+            async () => await empty.Status() is { WaitsFor: { } why } && why.Contains($"{silent.Name} does not answer at the address in ADVO_MEMBERS", StringComparison.Ordinal),
+            seen: () => Cluster.Output);
+    }
+
+    [Fact]
     public async Task When_a_majority_lost_its_logs_the_operator_is_told_and_one_command_starts_over()
     {
         await Write(Cluster.Nodes[0], 0);
