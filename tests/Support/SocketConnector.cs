@@ -4,7 +4,7 @@ using System.Net.Sockets;
 namespace AdvoCache.Tests.Support;
 
 /// <summary>HTTP over sockets that somebody else makes, such as those of another network namespace.</summary>
-internal static class SocketConnector
+public static class SocketConnector
 {
     public static SocketsHttpHandler Handler(Func<Socket> newSocket) => new()
     {

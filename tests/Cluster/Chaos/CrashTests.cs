@@ -1,5 +1,7 @@
 using AdvoCache.Tests.Cluster.Lab;
+using AdvoCache.Tests.Cluster.Membership;
 using AdvoCache.Tests.Cluster.Nemesis;
+using AdvoCache.Tests.Support;
 using Xunit.Abstractions;
 
 namespace AdvoCache.Tests.Cluster.Chaos;
@@ -52,4 +54,12 @@ public sealed class CrashTests(ITestOutputHelper output) : ChaosTest(output)
 
     [LabFact]
     public Task Log_kept() => Play(new Row("node returns with its log while the leader is cut off", new LoseLog(wipe: false)) { Full = 50, Sample = 1 });
+
+    [LabFact]
+    public Task Member_replaced() => Play(new Row("member replaced while nodes crash or are cut off", new ReplaceMember())
+    {
+        Full = 50,
+        Sample = 1,
+        Options = new LabOptions { BadLinks = true, Variables = NodeSettings.With(("ADVO_ADMIN_TOKEN", Admin.Token)) },
+    });
 }

@@ -59,6 +59,9 @@ internal sealed class LabCluster : IAsyncDisposable
         }
     }
 
+    /// <summary>The node of a host, as in ADVO_MEMBERS.</summary>
+    public static string Member(LabHost host) => $"{host.Name}={host.Address}:{RaftPort}|ws://{host.Address}:{ClientPort}/ws";
+
     public LabHost HostOf(NodeProcess node) => NodeHosts[Nodes.IndexOf(node)];
 
     /// <summary>The host whose clients share the node's fate in a partition.</summary>
@@ -112,7 +115,7 @@ internal sealed class LabCluster : IAsyncDisposable
 
     private NodeSettings[] Settings(LabOptions options, ScratchFolder folder)
     {
-        var members = string.Join(',', NodeHosts.Select(host => $"{host.Name}={host.Address}:{RaftPort}|ws://{host.Address}:{ClientPort}/ws"));
+        var members = string.Join(',', NodeHosts.Select(Member));
         return
         [
             .. NodeHosts.Select((host, i) => new NodeSettings

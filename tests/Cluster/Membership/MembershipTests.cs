@@ -12,8 +12,6 @@ public sealed class MembershipTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private const string Sheet = "team";
     private const string Password = "correct horse";
-    private const string Token = "the token of the operator";
-    private static readonly HttpClient Http = new() { Timeout = TimeSpan.FromSeconds(20) };
 
     private readonly ScratchFolder _folder = new();
     private readonly List<NodeProcess> _nodes = [];
@@ -319,8 +317,8 @@ public sealed class MembershipTests(ITestOutputHelper output) : IAsyncLifetime
 
         Assert.Equal(expected, (await Ask(HttpMethod.Post, Plan("n2").Text, token)).Status);
         Assert.Equal(expected, (await Ask(HttpMethod.Get, "", token)).Status);
-        Assert.Equal(HttpStatusCode.BadRequest, (await Ask(HttpMethod.Post, "n2=nonsense", Token)).Status);
-        Assert.Equal(1, (await Ask(HttpMethod.Get, "", Token)).Body.GetProperty("members").GetArrayLength());
+        Assert.Equal(HttpStatusCode.BadRequest, (await Ask(HttpMethod.Post, "n2=nonsense")).Status);
+        Assert.Equal(1, (await Ask(HttpMethod.Get, "")).Body.GetProperty("members").GetArrayLength());
     }
 
     /// <summary>It was away when it lost its part in the cluster, so its log does not tell it.</summary>
@@ -343,7 +341,7 @@ public sealed class MembershipTests(ITestOutputHelper output) : IAsyncLifetime
         await joining.WaitUntilReady();
         await Eventually.Until(
             $"{newcomer.Name} counts",
-            async () => (await Ask(HttpMethod.Get, "", Token)).Body.GetProperty("members").EnumerateArray().All(static member => member.Text("role") == "voter"),
+            async () => (await Ask(HttpMethod.Get, "")).Body.GetProperty("members").EnumerateArray().All(static member => member.Text("role") == "voter"),
             NodeProcess.ReadyTimeout,
             () => joining.Output);
         return joining;
@@ -373,7 +371,7 @@ public sealed class MembershipTests(ITestOutputHelper output) : IAsyncLifetime
             DataDirectory = _folder.Child(plan.Folder),
             Variables = ImmutableDictionary<string, string>.Empty
                 .Add("ADVO_CLUSTER_SECRET", "the secret of the tests")
-                .Add("ADVO_ADMIN_TOKEN", Token)
+                .Add("ADVO_ADMIN_TOKEN", Admin.Token)
                 .Add("ADVO_SHEET_LINGER_SECONDS", "600"),
         });
         _nodes.Add(node);
@@ -384,21 +382,12 @@ public sealed class MembershipTests(ITestOutputHelper output) : IAsyncLifetime
 
     private async Task Change(HttpMethod method, string what)
     {
-        var answer = await Ask(method, what, Token);
+        var answer = await Ask(method, what);
         Assert.True(answer.Status == HttpStatusCode.OK, answer.Body.ToString());
     }
 
-    private async Task<(HttpStatusCode Status, JsonElement Body)> Ask(HttpMethod method, string what, string? token = Token)
-    {
-        using var request = new HttpRequestMessage(
-            method, new Uri((await Leader()).HttpAddress, method == HttpMethod.Delete ? $"members/{what}" : "members"));
-        if (method == HttpMethod.Post)
-            request.Content = new StringContent(what);
-        if (token is not null)
-            request.Headers.Authorization = new("Bearer", token);
-        using var answer = await Http.SendAsync(request);
-        return (answer.StatusCode, JsonDocument.Parse(await answer.Content.ReadAsStringAsync()).RootElement.Clone());
-    }
+    private async Task<(HttpStatusCode Status, JsonElement Body)> Ask(HttpMethod method, string what, string? token = Admin.Token)
+        => await Admin.Ask(await Leader(), method, what, token);
 
     private Task<NodeProcess> Leader() => Eventually.Get(
         "there is a leader",

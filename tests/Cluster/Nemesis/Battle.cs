@@ -70,6 +70,8 @@ internal sealed class Battle(Arena arena)
         await WaitForAnswer();
     }
 
+    public Task Until(string what, Func<Task<bool>> holds) => Eventually.Until(what, holds, Limit, () => Lab.Cluster.Output);
+
     public async Task WaitForAnswer()
     {
         var next = arena.Acks.Next();
