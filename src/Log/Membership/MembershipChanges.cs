@@ -56,7 +56,7 @@ internal sealed class MembershipChanges(
                 ? $"{name} is no member of this cluster: add it first (POST /members, see docs/operating.md)"
                 : leading()?.IsLinked(name) == true ? $"a node {name} takes part already; if it is gone, this passes by itself" : null,
             table => table.With(table.Find(name)! with { Incarnation = incarnation }),
-            token) ?? await ConfirmAsync(name, token));
+            token) ?? await ConfirmAsync(members.Table, name, token));
         return (incarnation, problem);
     }
 
@@ -89,11 +89,12 @@ internal sealed class MembershipChanges(
 
     private async Task<string?> ChangeAsync(string concerned, Func<MemberTable, string?> check, Func<MemberTable, MemberTable> change, CancellationToken token)
     {
+        // Read once: a change that nobody waits for any more may take effect at any time, and then this one must be refused for its version.
+        var present = members.Table;
         // Of a cluster that starts over the table is in the file only; a change of the one in the log would keep it from ever getting there.
-        var problem = members.IsRecovering ? StartsOver : check(members.Table) ?? await ConfirmAsync(concerned, token);
+        var problem = members.IsRecovering ? StartsOver : check(present) ?? await ConfirmAsync(present, concerned, token);
         if (problem is not null)
             return problem;
-        var present = members.Table;
         var next = change(present);
         // Without its address nobody can tell whether its process is over or hangs (docs/adr/0050). Before the change, which may outlive this leader.
         if (next.Find(concerned)?.RaftAddress != present.Find(concerned)?.RaftAddress && !await suspect(concerned).WaitAsync(token))
@@ -108,10 +109,9 @@ internal sealed class MembershipChanges(
         _ => "the members changed meanwhile, try again",
     };
 
-    /// <summary>Waits until every voter but the one concerned is up and has the present table.</summary>
-    private async Task<string?> ConfirmAsync(string concerned, CancellationToken token)
+    /// <summary>Waits until every voter but the one concerned is up and has a table.</summary>
+    private async Task<string?> ConfirmAsync(MemberTable table, string concerned, CancellationToken token)
     {
-        var table = members.Table;
         var others = table.Voters.Select(static voter => voter.Name).Where(name => name != concerned && name != members.Name).ToArray();
         for (var began = time.GetTimestamp(); ; await Task.Delay(LookAgainAfter, time, token))
         {

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AdvoCache.Core;
 using AdvoCache.Log;
 using AdvoCache.Tests.Support;
@@ -7,6 +8,7 @@ namespace AdvoCache.Tests.Log.Membership;
 public sealed class MembershipChangesTests : IDisposable
 {
     private readonly ScratchFolder _folder = new();
+    private readonly List<SetMembers> _submitted = [];
 
     public void Dispose() => _folder.Dispose();
 
@@ -14,23 +16,49 @@ public sealed class MembershipChangesTests : IDisposable
     [Fact]
     public async Task Nobody_joins_a_cluster_that_starts_over_before_its_table_is_in_the_log()
     {
-        var members = MemberDirectory.Open(new() { Name = "n1", Members = [Member("n1"), Member("n2"), Member("n3")], DataDirectory = _folder.Path, Secret = new byte[16] });
-        members.Admit(incarnation: 0);
+        var members = Found("n1", "n2", "n3");
         members.Recover(newIncarnation: 7, [Member("n1"), Member("n2"), Member("n3")]);
-        var submitted = new List<SetMembers>();
-        var changes = new MembershipChanges(members, static () => null, Submit, static _ => Task.FromResult(true), TimeProvider.System, TimeSpan.FromSeconds(1));
+        var changes = ChangesOf(members, static () => null);
 
         Assert.Contains("starting over", (await changes.AdmitAsync("n3", default)).Problem, StringComparison.Ordinal);
-        Assert.Empty(submitted);
+        Assert.Empty(_submitted);
 
         Assert.Null(await changes.RecoverAsync(LogIndex.None, default));
-        Assert.Single(submitted);
+        Assert.Single(_submitted);
+    }
 
-        Task<Reply?> Submit(SetMembers change)
+    /// <summary>An earlier change, whose caller gave up, takes effect while this one waits for the voters. The state machine must get to refuse this one.</summary>
+    [Fact]
+    public async Task A_change_names_the_table_that_it_was_checked_against()
+    {
+        var members = Found("n1");
+        var before = members.Table;
+        var changes = ChangesOf(members, () =>
         {
-            submitted.Add(change);
-            return Task.FromResult<Reply?>(new Reply(Refusal.None, new(1)));
-        }
+            Assert.True(members.Adopt(before.With(Member("n2") with { IsVoter = false }) with { Version = new(5) }));
+            return (LeaderTerm)RuntimeHelpers.GetUninitializedObject(typeof(LeaderTerm)); // The only voter asks it nothing.
+        });
+
+        await changes.PlaceAsync(Member("n3"), default);
+
+        var (expected, _) = Assert.Single(_submitted);
+        Assert.Equal(before.Version, expected);
+    }
+
+    private MemberDirectory Found(params string[] names)
+    {
+        var members = MemberDirectory.Open(new() { Name = "n1", Members = [.. names.Select(Member)], DataDirectory = _folder.Path, Secret = new byte[16] });
+        members.Admit(incarnation: 0);
+        return members;
+    }
+
+    private MembershipChanges ChangesOf(MemberDirectory members, Func<LeaderTerm?> leading)
+        => new(members, leading, Submit, static _ => Task.FromResult(true), TimeProvider.System, TimeSpan.FromSeconds(1));
+
+    private Task<Reply?> Submit(SetMembers change)
+    {
+        _submitted.Add(change);
+        return Task.FromResult<Reply?>(new Reply(Refusal.None, new(1)));
     }
 
     private static ClusterMember Member(string name) => new(name, name, 7000, "ws://" + name, new("ws://" + name + ":8081/node"));
