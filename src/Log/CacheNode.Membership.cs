@@ -66,7 +66,7 @@ public sealed partial class CacheNode
         await raft.StartAsync(token);
         _raft = raft;
         // A table may have come in between.
-        raft.SetVoters(_members.Table);
+        _ = raft.SetVotersAsync(_members.Table);
         _takesPart.TrySetResult();
         _leadership.Changed();
     }
@@ -133,7 +133,7 @@ public sealed partial class CacheNode
             return;
         _logger.MembersChanged(string.Join(", ", table.Members.Select(static member => member.Name + (member.IsVoter ? "" : " (joining)"))));
         _peers.DropStrangers();
-        _raft?.SetVoters(table);
+        _ = _raft?.SetVotersAsync(table);
         _submissions.Work.Raise();
         if (_members.IsAdmitted && _members.Removal is { } removal)
             _store.Broken.TrySetResult(removal);

@@ -22,7 +22,7 @@ internal sealed class RaftNode : RaftCluster<RaftMember>
     private readonly RaftListener _listener;
     private readonly RaftDialer _dialer;
     private readonly Lock _gate = new();
-    private readonly MemberTable _initial;
+    private MemberTable _latest;
     private Task _configuring = Task.CompletedTask;
     private Task _keepingInTouch = Task.CompletedTask;
     private long _ledTerm;
@@ -37,7 +37,7 @@ internal sealed class RaftNode : RaftCluster<RaftMember>
         Lines = loggers.CreateLogger("AdvoCache.Log");
         _options = options;
         _log = log;
-        _initial = members;
+        _latest = members;
         _dialer = new(peers, Lines);
         _listener = new(port, peers, Serve, Lines);
         Replication = new(this, log);
@@ -111,7 +111,7 @@ internal sealed class RaftNode : RaftCluster<RaftMember>
 
     public override async Task StartAsync(CancellationToken token = default)
     {
-        await SetVotersAsync(_initial);
+        await SetVotersAsync(_latest);
         await base.StartAsync(token);
         _listener.Start();
         _keepingInTouch = KeepInTouchAsync(Stopping);
@@ -127,11 +127,16 @@ internal sealed class RaftNode : RaftCluster<RaftMember>
         await _keepingInTouch;
     }
 
-    /// <summary>Makes the voters of the table Raft's members; tables are taken in the order in which they are given.</summary>
-    internal void SetVoters(MemberTable table)
+    /// <summary>Makes the voters of the table Raft's members, unless a newer table was given before: the start of the node and its applier may overtake each other.</summary>
+    internal Task SetVotersAsync(MemberTable table)
     {
         lock (_gate)
-            _configuring = _configuring.ContinueWith(_ => SetVotersAsync(table), TaskScheduler.Default).Unwrap();
+        {
+            if (table.Version < _latest.Version)
+                return _configuring;
+            _latest = table;
+            return _configuring = _configuring.ContinueWith(_ => ConfigureAsync(table), TaskScheduler.Default).Unwrap();
+        }
     }
 
     /// <summary>Gives the leadership up; false: this node does not lead. The interface's own method would ask the leader of the moment, whoever that is by then.</summary>
@@ -212,7 +217,7 @@ internal sealed class RaftNode : RaftCluster<RaftMember>
         }
     }
 
-    private async Task SetVotersAsync(MemberTable table)
+    private async Task ConfigureAsync(MemberTable table)
     {
         var wanted = table.Voters.Select(static voter => voter.Name).ToHashSet(StringComparer.Ordinal);
         var change = await ChangeConfigurationAsync(CancellationToken.None);

@@ -23,7 +23,7 @@ public sealed class FollowerReadTests : IAsyncLifetime
     {
         _leader = await OneOfThree.OpenAsync();
         await _leader.Log.Promises.UpdateTermAsync(Term, resetLastVote: true);
-        await SetVotersAsync(_leader.Members.Table);
+        await _leader.Raft.SetVotersAsync(_leader.Members.Table);
         (_served, var link) = await LinkPair.OpenAsync();
         _leading = _leader.Lead();
         var serving = new FollowerSession(_served, _leading, new(LinkPurpose.Follow, "n2", 0, 1), _leader.Peers, new()).RunAsync(Quiet.Logger, _end.Token);
@@ -52,7 +52,7 @@ public sealed class FollowerReadTests : IAsyncLifetime
     [Fact]
     public async Task The_same_holds_of_two_voters()
     {
-        await SetVotersAsync(_leader.Members.Table.Without("n3"));
+        await _leader.Raft.SetVotersAsync(_leader.Members.Table.Without("n3"));
 
         Assert.Equal(0, await ReadAsync());
     }
@@ -91,7 +91,7 @@ public sealed class FollowerReadTests : IAsyncLifetime
     public async Task Nor_do_both_if_they_are_no_majority(params string[] others)
     {
         var table = _leader.Members.Table.Without("n2").Without("n3");
-        await SetVotersAsync(others.Aggregate(table, static (table, name) => table.With(table.Members[0] with { Name = name })));
+        await _leader.Raft.SetVotersAsync(others.Aggregate(table, static (table, name) => table.With(table.Members[0] with { Name = name })));
 
         await Assert.ThrowsAsync<RouteClosedException>(ReadAsync);
     }
@@ -114,11 +114,4 @@ public sealed class FollowerReadTests : IAsyncLifetime
     }
 
     private Task<long> ReadAsync() => _follower.ConfirmReadAsync(_end.Token).AsTask();
-
-    private Task SetVotersAsync(MemberTable table)
-    {
-        var before = _leader.Raft.Others;
-        _leader.Raft.SetVoters(table);
-        return Eventually.Until("Raft has the voters", () => _leader.Raft.Others != before);
-    }
 }

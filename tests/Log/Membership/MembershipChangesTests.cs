@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using AdvoCache.Core;
 using AdvoCache.Log;
 using AdvoCache.Tests.Support;
@@ -31,12 +30,13 @@ public sealed class MembershipChangesTests : IDisposable
     [Fact]
     public async Task A_change_names_the_table_that_it_was_checked_against()
     {
+        await using var leader = await OneOfThree.OpenAsync();
         var members = Found("n1");
         var before = members.Table;
         var changes = ChangesOf(members, () =>
         {
             Assert.True(members.Adopt(before.With(Member("n2") with { IsVoter = false }) with { Version = new(5) }));
-            return (LeaderTerm)RuntimeHelpers.GetUninitializedObject(typeof(LeaderTerm)); // The only voter asks it nothing.
+            return leader.Lead();
         });
 
         await changes.PlaceAsync(Member("n3"), default);

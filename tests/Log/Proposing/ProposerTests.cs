@@ -13,8 +13,7 @@ public sealed class ProposerTests
     public async Task While_nothing_is_committed_few_entries_are_made()
     {
         await using var node = await OneOfThree.OpenAsync();
-        node.Raft.SetVoters(node.Members.Table);
-        await Eventually.Until("there are others", () => node.Raft.Others.Length == 2);
+        await node.Raft.SetVotersAsync(node.Members.Table);
 
         // Each fills an entry.
         for (var i = 0; i < 3 * Proposer.MaxEntriesInFlight; i++)
@@ -34,8 +33,7 @@ public sealed class ProposerTests
     public async Task With_no_majority_nearby_a_write_does_not_wait_for_the_one_before()
     {
         await using var node = await OneOfThree.OpenAsync();
-        node.Raft.SetVoters(node.Members.Table);
-        await Eventually.Until("there are others", () => node.Raft.Others.Length == 2);
+        await node.Raft.SetVotersAsync(node.Members.Table);
         using var over = new CancellationTokenSource();
         var submissions = new SubmissionQueue(TimeProvider.System, TimeSpan.FromSeconds(5)) { Work = new(holdMs: long.MaxValue) };
         var proposing = Propose(node, submissions).RunAsync(over.Token);
@@ -56,8 +54,7 @@ public sealed class ProposerTests
     public async Task What_this_node_and_what_the_others_submit_comes_in_turn(bool ownComesAlone)
     {
         await using var node = await OneOfThree.OpenAsync();
-        node.Raft.SetVoters(node.Members.Table);
-        await Eventually.Until("there are others", () => node.Raft.Others.Length == 2);
+        await node.Raft.SetVotersAsync(node.Members.Table);
         var proposer = Propose(node, node.Submissions);
 
         void Submit(bool own, byte[] value)

@@ -14,8 +14,7 @@ public sealed class FollowerCommitTests
     public async Task A_voter_among_three_gets_an_entry_with_its_commit_and_nobody_else_does(int voters, bool isVoter, long committed)
     {
         await using var leader = await OneOfThree.OpenAsync();
-        leader.Raft.SetVoters(voters == 3 ? leader.Members.Table : leader.Members.Table.Without("n3"));
-        await Eventually.Until("there are others", () => leader.Raft.Others.Length == voters - 1);
+        await leader.Raft.SetVotersAsync(voters == 3 ? leader.Members.Table : leader.Members.Table.Without("n3"));
         using var stranger = new RaftMember(leader.Raft, leader.Log, new(leader.Peers, Quiet.Logger), "n4", isRemote: true, leader.Options.ElectionTimeout);
         var (near, far) = ConnectedPair.Open();
         using var follower = far;

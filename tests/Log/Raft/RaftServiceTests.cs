@@ -17,7 +17,7 @@ public sealed class RaftServiceTests : IAsyncLifetime
     public async Task InitializeAsync()
     {
         _node = await OneOfThree.OpenAsync(onDisk: true);
-        _node.Raft.SetVoters(_node.Members.Table);
+        await _node.Raft.SetVotersAsync(_node.Members.Table);
         (_leader, var follower) = ConnectedPair.Open();
         var service = new RaftService(_node.Raft, _node.Log, "n2", follower);
         _service = new(service.Run);
