@@ -26,7 +26,7 @@ public sealed class VanishedHostTests(ITestOutputHelper output)
 
         var began = Stopwatch.GetTimestamp();
         leader.Kill();
-        lab.Fabric.Cut(Way.Between([lab.HostOf(leader)], [.. others.Select(lab.HostOf)]));
+        lab.CutOff(lab.HostOf(leader));
         var next = await client.Ask(new { action = "set", key = "k", value = "after" }, Patience);
         var took = Stopwatch.GetElapsedTime(began);
 

@@ -71,6 +71,9 @@ internal sealed class LabCluster : IAsyncDisposable
 
     public SmallVolume VolumeOf(NodeProcess node) => _volumes[Nodes.IndexOf(node)];
 
+    /// <summary>Parts a node's host from those of the other nodes, in place of any other cut. Clients still reach it.</summary>
+    public void CutOff(LabHost host) => Fabric.Cut(Way.Between([host], [.. NodeHosts.Remove(host)]));
+
     /// <summary>A client on the node's own host: nothing that happens to the network is between them.</summary>
     public async Task<TestClient> Open(NodeProcess node)
     {

@@ -1,5 +1,3 @@
-using AdvoCache.Tests.Cluster.Lab;
-
 namespace AdvoCache.Tests.Cluster.Nemesis;
 
 /// <summary>
@@ -18,7 +16,7 @@ internal sealed class LoseLog(bool wipe) : Fault(wipe ? "empty log while the lea
         var apart = dice.Between(0.3, 1.5);
         try
         {
-            lab.Fabric.Cut(Way.Between([late], [.. lab.NodeHosts.Where(host => host != late)]));
+            lab.CutOff(late);
             await battle.WaitForAnswer();
             await Task.Delay(apart);
             await battle.During(this, target, Hit, dice.Between(2, 6), lab.Fabric.Heal);
@@ -33,7 +31,7 @@ internal sealed class LoseLog(bool wipe) : Fault(wipe ? "empty log while the lea
             returning.Kill();
             if (wipe)
                 Directory.Delete(returning.DataDirectory, recursive: true);
-            lab.Fabric.Cut(Way.Between([leader], [.. lab.NodeHosts.Where(host => host != leader)]));
+            lab.CutOff(leader);
             returning.Start();
         }
     }

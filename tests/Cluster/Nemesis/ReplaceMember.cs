@@ -67,7 +67,7 @@ internal sealed class ReplaceMember() : Fault("member replaced")
                 victim.Start();
                 return;
             }
-            network.Cut(Way.Between([lab.HostOf(victim)], [.. lab.NodeHosts.Remove(lab.HostOf(victim))]));
+            lab.CutOff(lab.HostOf(victim));
             await Task.Delay(dice.Between(0.3, 1.5));
             network.Heal();
         }
