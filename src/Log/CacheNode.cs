@@ -74,8 +74,13 @@ public sealed partial class CacheNode : IAsyncDisposable
 
         Clock = new(time);
         _submissions = new(time, options.RequestTimeout);
-        _snapshots = new(Path.Combine(options.DataDirectory, "snapshots"), options.SnapshotLogBytes, _logger) { FirstAfter = _members.Table.PartUpTo(options.Name) };
         _volume = new(options.DataDirectory, time, _logger);
+        var retention = new LogRetention(name => Leading is { } led ? _raft?.Replication.Matched(name, led.Term) : null, () => _volume.RoomLeft, _logger);
+        _snapshots = new(Path.Combine(options.DataDirectory, "snapshots"), options.SnapshotLogBytes, _logger)
+        {
+            FirstAfter = _members.Table.PartUpTo(options.Name),
+            Retention = retention,
+        };
         _hasher = new(options.Name, report => SubmitAsync(report, SessionId.None), time, _logger, _stopping.Token);
         _store = new(_submissions, _snapshots, Clock, _logger)
         {
@@ -99,7 +104,7 @@ public sealed partial class CacheNode : IAsyncDisposable
         _eviction = new(this, _store, Clock, time, options.CleanupInterval);
         _membership = new(_members, () => Leading, change => SubmitAsync(change, SessionId.None), SuspectAsync, time, options.RequestTimeout);
         _admission = new(_members, options.Secret, _snapshots, time, _logger);
-        _linkServer = new(_peers, () => Leading, new(_members, _peers, _log, _store, _membership, () => IsLeading, _logger), Gossip, _logger);
+        _linkServer = new(_peers, () => Leading, new(_members, _peers, _log, _store, retention, _membership, () => IsLeading, _logger), Gossip, _logger);
     }
 
     /// <summary>This node's reading of cluster time.</summary>

@@ -11,7 +11,7 @@ namespace AdvoCache.Log;
 /// have acknowledged is on this leader's medium when that change shuts it out, and goes into the state that it gets.
 /// </summary>
 internal sealed class JoinServer(
-    MemberDirectory members, RaftPeers peers, DurableLog log, ReplicatedStore store, MembershipChanges changes, Func<bool> isLeading, ILogger logger)
+    MemberDirectory members, RaftPeers peers, DurableLog log, ReplicatedStore store, LogRetention retention, MembershipChanges changes, Func<bool> isLeading, ILogger logger)
 {
     private static readonly TimeSpan ReachedWithin = TimeSpan.FromSeconds(2);
 
@@ -45,6 +45,7 @@ internal sealed class JoinServer(
         var (state, entry, entryTerm) = store.Copy();
         using (state)
         {
+            retention.Sending(name, entry);
             logger.TransferStarted(name, entry);
             await StateTransfer.BeginAsync(link, new(entry, entryTerm, term.Term, admitted.Incarnation), token);
             await StateTransfer.SendAsync(link, state, entry, entryTerm, token);
@@ -60,6 +61,7 @@ internal sealed class JoinServer(
             await link.SendAsync(LinkHandshake.Refused("it has no snapshot"), token);
             return;
         }
+        retention.Sending(name, latest.Index);
         await using var file = latest.Open();
         logger.SnapshotSent(name, latest.Index, latest.FileBytes);
         await StateTransfer.BeginAsync(link, new(latest.Index, latest.Term, log.Promises.Term, Incarnation: 0), token);

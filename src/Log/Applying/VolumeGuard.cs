@@ -35,6 +35,9 @@ internal sealed class VolumeGuard(Func<long> freeBytes, Func<bool> canWrite, Tim
     /// <summary>Whether it is known to have too few bytes free: deleting files would help.</summary>
     internal bool LacksRoom => _lacksRoom;
 
+    /// <summary>The free bytes as of the last look.</summary>
+    internal long RoomLeft => Volatile.Read(ref _roomLeft);
+
     /// <summary>
     /// The system refused a file or what belongs into it, though there seemed to be room: there are no inodes, a quota is used up, the file system has become read-only. Until a file can be
     /// written again, that is the same as no room.

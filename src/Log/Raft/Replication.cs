@@ -95,6 +95,9 @@ internal sealed class Replication(RaftNode raft, DurableLog log)
         return log.TryCommitInTerm(term, agreed);
     }
 
+    /// <summary>The last entry that the member of that name has, if it follows in that term; otherwise -1.</summary>
+    internal long Matched(string name, long term) => Find(raft.Others, name)?.Session?.Matched(term) ?? -1;
+
     /// <summary>How far the others are behind, if this node leads in that term.</summary>
     internal FollowerStatus[] FollowersIn(long term)
     {

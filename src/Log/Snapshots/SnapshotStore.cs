@@ -66,6 +66,9 @@ internal sealed class SnapshotStore
     /// </summary>
     internal double FirstAfter { init => _nextAfter = value; }
 
+    /// <summary>Holds a snapshot back for longer while a node catches up.</summary>
+    internal LogRetention? Retention { get; init; }
+
     /// <summary>Waits for a snapshot being written.</summary>
     internal Task Idle => _writing;
 
@@ -89,15 +92,16 @@ internal sealed class SnapshotStore
     {
         // The log came this far without it.
         if (_receiving is { IsCompletedSuccessfully: true } received && received.Result.Entry <= entry)
+        {
             _receiving = null;
+            Discard(ReceivedPath);
+        }
         _bytesSince += bytes;
         _entriesSince++;
-        if (_heldBack is not null && (_entriesSince >= MaxEntriesBehind || _bytesSince >= _logBytesBetween / BehindPart))
-            ShowNewest();
-        if (!_writing.IsCompleted)
-            return;
-        if (IsLong(_bytesSince, _entriesSince))
+        if (IsDue(_bytesSince, _entriesSince))
             Take(store, entry, term);
+        else if (_heldBack is { } heldBack && !IsLogNeededBefore(heldBack))
+            ShowNewest();
     }
 
     /// <summary>Makes the one that is held back the <see cref="Latest"/>, if there is one. For any thread.</summary>
@@ -108,8 +112,7 @@ internal sealed class SnapshotStore
     }
 
     /// <summary>Whether the next entry, with so many bytes, may be the one behind which a snapshot is taken; that takes long.</summary>
-    internal bool IsDueWith(int bytes)
-        => IsLong(_bytesSince + bytes, _entriesSince + 1);
+    internal bool IsDueWith(int bytes) => IsDue(_bytesSince + bytes, _entriesSince + 1);
 
     /// <summary>Takes a snapshot, and shows it to the log when that has gone on from it for a while.</summary>
     internal void Take(SheetStore store, long entry, long term)
@@ -156,7 +159,10 @@ internal sealed class SnapshotStore
         }
         _receiving = null;
         if (loaded.Entry != entry)
+        {
+            Discard(ReceivedPath);
             throw new SnapshotAwaitedException();
+        }
         var installed = Keep(ReceivedPath, loaded.Entry, loaded.Term, new FileInfo(ReceivedPath).Length);
         lock (_showing)
             (_latest, _heldBack) = (installed, null);
@@ -231,7 +237,7 @@ internal sealed class SnapshotStore
         }
     }
 
-    /// <summary>If it failed for want of room, it has all that there was.</summary>
+    /// <summary>Frees the room of a file that will be no snapshot.</summary>
     private static void Discard(string part)
     {
         try
@@ -244,9 +250,19 @@ internal sealed class SnapshotStore
         }
     }
 
-    /// <summary>Whether so much log is enough for another snapshot.</summary>
-    private bool IsLong(long bytes, long entries)
-        => bytes >= _nextAfter * Math.Max(_logBytesBetween, _latest?.FileBytes ?? 0) || entries >= _nextAfter * MaxEntriesBetween;
+    /// <summary>Whether so much log is enough for another snapshot, and the last one has been shown.</summary>
+    private bool IsDue(long bytes, long entries) => Distances(bytes, entries, _latest) >= _nextAfter && _writing.IsCompleted && _heldBack is null;
+
+    private bool IsLogNeededBefore(SnapshotFile heldBack)
+        => (_entriesSince < MaxEntriesBehind && _bytesSince < _logBytesBetween / BehindPart)
+            || Retention?.Keeps(heldBack.Index, _bytesSince, Distances(_bytesSince, _entriesSince, heldBack)) is true;
+
+    /// <summary>So much log behind a snapshot, in usual distances to the next.</summary>
+    private double Distances(double bytes, double entries, SnapshotFile? behind)
+    {
+        var stateBytes = behind?.FileBytes ?? 0;
+        return Math.Max(bytes / Math.Max(_logBytesBetween, stateBytes), entries / MaxEntriesBetween);
+    }
 
     private SnapshotFile Keep(string part, long entry, long term, long length)
     {
