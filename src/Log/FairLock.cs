@@ -13,6 +13,9 @@ internal sealed class FairLock
     /// <summary>With none, threads that hold it briefly would take turns at sleeping.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(1);
 
+    /// <summary>Who has kept the head waiting for so long has a large state to go through. Well below an election timeout.</summary>
+    private static readonly TimeSpan Stall = TimeSpan.FromMilliseconds(50);
+
     /// <summary>What this thread will leave in a queue for the one behind it.</summary>
     [ThreadStatic]
     private static ManualResetEventSlim? _spare;
@@ -26,7 +29,7 @@ internal sealed class FairLock
     private long _awaitedSince;
 
     /// <summary>Whether the head has waited so long that it is the next.</summary>
-    internal bool IsOverdue => Volatile.Read(ref _awaitedSince) is not 0 and var since && Stopwatch.GetElapsedTime(since) >= Patience;
+    internal bool IsOverdue => HeadHasWaited(Patience);
 
     /// <summary>Waits for it.</summary>
     internal Scope EnterScope()
@@ -42,12 +45,16 @@ internal sealed class FairLock
             return;
         var own = _spare ?? new(initialState: false, spinCount: 0);
         var ahead = Interlocked.Exchange(ref _tail, own);
-        ahead.Wait();
+        WaitBehind(ahead);
         // Nobody else looks at it any more, while the next may look at this thread's own for a long time.
         ahead.Reset();
         _spare = ahead;
         Volatile.Write(ref _awaitedSince, Stopwatch.GetTimestamp());
-        _lock.Enter();
+        if (!_lock.TryEnter(Stall))
+        {
+            using (PoolCompensation.Begin())
+                _lock.Enter();
+        }
         Volatile.Write(ref _awaitedSince, 0);
         own.Set();
     }
@@ -56,6 +63,20 @@ internal sealed class FairLock
     internal bool TryEnter() => (!IsOverdue || _lock.IsHeldByCurrentThread) && _lock.TryEnter();
 
     internal void Exit() => _lock.Exit();
+
+    private void WaitBehind(ManualResetEventSlim ahead)
+    {
+        // More threads would only lengthen a queue that moves.
+        while (!HeadHasWaited(Stall))
+        {
+            if (ahead.Wait(Stall))
+                return;
+        }
+        using (PoolCompensation.Begin())
+            ahead.Wait();
+    }
+
+    private bool HeadHasWaited(TimeSpan time) => Volatile.Read(ref _awaitedSince) is not 0 and var since && Stopwatch.GetElapsedTime(since) >= time;
 
     /// <summary>Holds it until it is disposed.</summary>
     internal readonly ref struct Scope(FairLock held)

@@ -3,7 +3,9 @@ using AdvoCache.Log;
 
 namespace AdvoCache.Tests.Log;
 
-/// <summary>Each test holds the lock on one thread, so none awaits.</summary>
+/// <summary>Each test holds the lock on one thread, so none awaits. They run alone, as the pool is the whole process's.</summary>
+[Collection(nameof(FairLockTests))]
+[CollectionDefinition(nameof(FairLockTests), DisableParallelization = true)]
 public sealed class FairLockTests
 {
     private static readonly TimeSpan Never = TimeSpan.FromSeconds(20);
@@ -95,6 +97,26 @@ public sealed class FairLockTests
 
         Assert.All(threads, static thread => Assert.True(thread.Join(Never)));
         Assert.Equal(threads.Count * Times, count);
+    }
+
+    [Fact]
+    public void The_pool_has_other_threads_for_as_long_as_its_own_are_held_up()
+    {
+        const int HeldUp = 3;
+        var usual = PoolThreads();
+        using (_lock.EnterScope())
+        {
+            for (var i = 0; i < HeldUp; i++)
+                ThreadPool.QueueUserWorkItem(_ => _lock.EnterScope().Dispose());
+            Assert.True(SpinWait.SpinUntil(() => PoolThreads() == usual + HeldUp, Never));
+        }
+        Assert.True(SpinWait.SpinUntil(() => PoolThreads() == usual, Never));
+
+        static int PoolThreads()
+        {
+            ThreadPool.GetMinThreads(out var workers, out _);
+            return workers;
+        }
     }
 
     /// <summary>A thread that has waited long for the lock, which the caller holds.</summary>
