@@ -10,7 +10,7 @@ public sealed class StateImageLoader
     private bool _started;
     private bool _ended;
 
-    /// <summary>Takes the next block; false when it cannot belong here, after which the loader is of no use.</summary>
+    /// <summary>Takes the next block, and copies what it keeps of it; false when it cannot belong here, after which the loader is of no use.</summary>
     public bool TryAdd(ReadOnlyMemory<byte> block)
     {
         var reader = new ByteReader(block);

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using AdvoCache.Core;
 
@@ -48,14 +49,15 @@ internal static class SnapshotFormat
         var term = BinaryPrimitives.ReadInt64LittleEndian(header[16..]);
         var loader = new StateImageLoader();
         var blockHeader = header[..BlockHeaderBytes];
+        var buffer = new ArrayBufferWriter<byte>();
         while (input.ReadAtLeast(blockHeader, BlockHeaderBytes, throwOnEndOfStream: false) == BlockHeaderBytes)
         {
             var length = BinaryPrimitives.ReadInt32LittleEndian(blockHeader);
             var crc = BinaryPrimitives.ReadUInt32LittleEndian(blockHeader[4..]);
             if (length is < 1 or > MaxBlockBytes)
                 return null;
-            var block = new byte[length];
-            if (input.ReadAtLeast(block, length, throwOnEndOfStream: false) < length || Crc32C.Of(block) != crc || !loader.TryAdd(block))
+            var block = buffer.GetMemory(length)[..length];
+            if (input.ReadAtLeast(block.Span, length, throwOnEndOfStream: false) < length || Crc32C.Of(block.Span) != crc || !loader.TryAdd(block))
                 return null;
         }
         return loader.Finish() is { } store ? new(store, entry, term) : null;

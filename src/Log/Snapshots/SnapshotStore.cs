@@ -14,7 +14,10 @@ internal sealed class SnapshotStore
     private const string PartSuffix = ".part";
 
     /// <summary>The log keeps in memory where each entry lies, so their number is bounded too.</summary>
-    internal const long MaxEntriesBetween = 200_000;
+    internal const long EntriesBetween = 200_000;
+
+    /// <summary>A large state has an entry between two snapshots for so many of its bytes, or small writes would have it written over and over.</summary>
+    internal const int StateBytesPerEntry = 320;
 
     /// <summary>
     /// So many entries the log keeps behind a snapshot, or a quarter of the bytes between two: a follower that is a little behind when one is
@@ -261,7 +264,7 @@ internal sealed class SnapshotStore
     private double Distances(double bytes, double entries, SnapshotFile? behind)
     {
         var stateBytes = behind?.FileBytes ?? 0;
-        return Math.Max(bytes / Math.Max(_logBytesBetween, stateBytes), entries / MaxEntriesBetween);
+        return Math.Max(bytes / Math.Max(_logBytesBetween, stateBytes), entries / Math.Max(EntriesBetween, stateBytes / StateBytesPerEntry));
     }
 
     private SnapshotFile Keep(string part, long entry, long term, long length)

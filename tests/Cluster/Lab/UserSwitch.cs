@@ -46,6 +46,9 @@ internal sealed partial class UserSwitch : Fabric
     /// <summary>From now on all ways are like this.</summary>
     public void Degrade(LinkQuality quality) => ForEach((_, _, way) => way.Quality = quality);
 
+    /// <summary>From now on the ways to one host are like this.</summary>
+    public void Degrade(LabHost host, LinkQuality quality) => ForEach((_, to, way) => way.Quality = _hosts[to] == host ? quality : way.Quality);
+
     public override void Cut(IReadOnlyCollection<Way> ways) =>
         ForEach((from, to, way) => way.IsCut = ways.Contains(new Way(_hosts[from], _hosts[to])));
 

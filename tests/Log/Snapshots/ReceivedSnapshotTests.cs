@@ -86,6 +86,7 @@ public sealed class ReceivedSnapshotTests : IDisposable
         var (newer, _) = await Taken(20);
         var snapshots = Open();
         await Assert.ThrowsAsync<SnapshotAwaitedException>(() => Install(snapshots, 20, older));
+        Assert.Empty(Directory.GetFiles(_own.Path));
         Assert.Null(snapshots.Latest);
         Assert.Equal(20, (await Install(snapshots, 20, newer)).Entry);
     }
@@ -97,6 +98,7 @@ public sealed class ReceivedSnapshotTests : IDisposable
         var snapshots = Open();
         await snapshots.ReceiveAsync(Send(bytes), CancellationToken.None);
         snapshots.EntryApplied(State(1), 10, Term, 1);
+        Assert.Empty(Directory.GetFiles(_own.Path));
         await Install(snapshots, 10, bytes);
         Assert.Equal(2, _fetches);
     }

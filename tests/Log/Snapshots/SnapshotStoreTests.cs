@@ -1,5 +1,6 @@
 using AdvoCache.Core;
 using AdvoCache.Log;
+using AdvoCache.Tests.Core;
 using AdvoCache.Tests.Core.Drawing;
 using AdvoCache.Tests.Support;
 
@@ -139,14 +140,55 @@ public sealed class SnapshotStoreTests : IDisposable
     {
         var snapshots = new SnapshotStore(_folder.Path, long.MaxValue, Quiet.Logger);
         var state = State(1);
-        for (var entry = 1; entry <= SnapshotStore.MaxEntriesBetween; entry++)
+        for (var entry = 1; entry <= SnapshotStore.EntriesBetween; entry++)
             snapshots.EntryApplied(state, entry, 1, 1);
         await snapshots.Idle;
         for (var entry = 1; entry < SnapshotStore.MaxEntriesBehind; entry++)
-            snapshots.EntryApplied(state, SnapshotStore.MaxEntriesBetween + entry, 1, 1);
+            snapshots.EntryApplied(state, SnapshotStore.EntriesBetween + entry, 1, 1);
         Assert.Null(snapshots.Latest);
-        snapshots.EntryApplied(state, SnapshotStore.MaxEntriesBetween + SnapshotStore.MaxEntriesBehind, 1, 1);
-        Assert.Equal(SnapshotStore.MaxEntriesBetween, snapshots.Latest?.Index);
+        snapshots.EntryApplied(state, SnapshotStore.EntriesBetween + SnapshotStore.MaxEntriesBehind, 1, 1);
+        Assert.Equal(SnapshotStore.EntriesBetween, snapshots.Latest?.Index);
+    }
+
+    [Fact]
+    public async Task A_large_state_has_more_entries_between_two_snapshots()
+    {
+        var (state, session) = (new SheetStore(), new SessionId(new(1), 1));
+        state.Apply(new JoinNode(session.Node, "n1".Utf8(), 0), SessionId.None);
+        state.Apply(new OpenSheet("s".Utf8(), "hash".Utf8(), 100), session);
+        for (var key = 0; key < 70; key++)
+            state.Apply(new Set($"k{key}".Utf8(), new byte[1_000_000], TtlMs: 1), session);
+        var snapshots = await Taken((0, state));
+        snapshots.ShowNewest();
+
+        var entry = 1;
+        while (!snapshots.IsDueWith(1))
+            snapshots.EntryApplied(state, entry++, 1, 1);
+
+        Assert.Equal(new FileInfo(PathOf(0)).Length / SnapshotStore.StateBytesPerEntry, entry);
+    }
+
+    [Fact]
+    public async Task While_the_log_is_kept_for_a_node_no_snapshot_is_shown_or_taken()
+    {
+        const int Between = 100_000;
+        var retention = new LogRetention(static _ => -1, static () => long.MaxValue, Quiet.Logger);
+        var snapshots = new SnapshotStore(_folder.Path, Between, Quiet.Logger) { Retention = retention };
+        var (state, entry) = (State(1), 0);
+        retention.Sending("n2", entry);
+        while (entry < LogRetention.MaxDistances)
+        {
+            snapshots.EntryApplied(state, ++entry, 1, Between);
+            await snapshots.Idle;
+        }
+        Assert.Null(snapshots.Latest);
+        Assert.Equal([PathOf(1)], Directory.GetFiles(_folder.Path));
+        Assert.False(snapshots.IsDueWith(Between));
+
+        snapshots.EntryApplied(state, ++entry, 1, Between);
+
+        Assert.Equal(1, snapshots.Latest?.Index);
+        Assert.True(snapshots.IsDueWith(1));
     }
 
     [Fact]
