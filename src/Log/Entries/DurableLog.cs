@@ -294,8 +294,7 @@ internal sealed class DurableLog : IAsyncDisposable
     internal void Apply()
     {
         _apply.Go();
-        if (_applier.Snapshot is { } snapshot && snapshot.Index > Volatile.Read(ref _startsAt) && Interlocked.Exchange(ref _isTidying, 1) == 0)
-            ThreadPool.UnsafeQueueUserWorkItem(static log => log.Tidy(keepsSpares: true), this, preferLocal: false);
+        TidyIfDue();
     }
 
     /// <summary>Begins to delete the files that only save time: spare ones, and those that the newest snapshot stands for. Otherwise only more entries would free them, and those need room.</summary>
@@ -329,7 +328,7 @@ internal sealed class DurableLog : IAsyncDisposable
                 _entries.StartFrom(installed.Index, installed.Term);
                 _sync.Cut(installed.Index);
                 _sync.Begin();
-                _startsAt = _agreed = installed.Index;
+                _agreed = installed.Index;
                 synced = _sync.WaitAsync(_entries.Last);
             }
         }
@@ -338,6 +337,7 @@ internal sealed class DurableLog : IAsyncDisposable
             _apply.Release(applied);
         }
         await synced;
+        TidyIfDue();
     }
 
     /// <summary>Marks entries as committed, and applies them; answers how many. Not more than this node and the leader agree on.</summary>
@@ -519,6 +519,12 @@ internal sealed class DurableLog : IAsyncDisposable
     {
         await synced.WaitAsync(token);
         return Commit(index);
+    }
+
+    private void TidyIfDue()
+    {
+        if (_applier.Snapshot is { } snapshot && snapshot.Index > Volatile.Read(ref _startsAt) && Interlocked.Exchange(ref _isTidying, 1) == 0)
+            ThreadPool.UnsafeQueueUserWorkItem(static log => log.Tidy(keepsSpares: true), this, preferLocal: false);
     }
 
     /// <summary>Lets go of what the snapshot stands for.</summary>

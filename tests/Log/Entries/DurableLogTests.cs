@@ -316,6 +316,23 @@ public sealed class DurableLogTests : IDisposable
         await Assert.ThrowsAnyAsync<IOException>(() => synced);
     }
 
+    [Fact]
+    public async Task Older_snapshots_go_when_the_leaders_is_installed()
+    {
+        var leaders = new SnapshotStore(_folder.Child("leader"), long.MaxValue, Quiet.Logger);
+        var own = new SnapshotStore(_folder.Child("own"), long.MaxValue, Quiet.Logger);
+        await using var log = await Open("log", snapshots: own);
+        own.Take(new(), entry: 10, term: 1);
+        leaders.Take(new(), entry: 20, term: 1);
+        await leaders.Idle;
+        await using var sent = File.OpenRead(Directory.GetFiles(_folder.Child("leader")).Single());
+        await own.ReceiveAsync(sent.CopyToAsync, CancellationToken.None);
+
+        await log.InstallAsync(20, CancellationToken.None);
+
+        await Eventually.Until("only the leader's is left", () => Directory.GetFiles(_folder.Child("own")) is [var only] && only == own.Latest?.Path);
+    }
+
     /// <summary>As the leader of that term, which has the same entries before.</summary>
     private static async Task Append(DurableLog log, long first, int count, long term = 1)
     {
@@ -355,9 +372,9 @@ public sealed class DurableLogTests : IDisposable
             => new([.. entries.Select(static entry => entry.Term)]);
     }
 
-    private async Task<DurableLog> Open(string name, Action<Exception>? failed = null, Action<SafeFileHandle>? sync = null)
+    private async Task<DurableLog> Open(string name, Action<Exception>? failed = null, Action<SafeFileHandle>? sync = null, SnapshotStore? snapshots = null)
     {
-        var snapshots = new SnapshotStore(_folder.Child($"{name} snapshots"), long.MaxValue, Quiet.Logger);
+        snapshots ??= new(_folder.Child($"{name} snapshots"), long.MaxValue, Quiet.Logger);
         var submissions = new SubmissionQueue(TimeProvider.System, TimeSpan.FromSeconds(5));
         var store = new ReplicatedStore(submissions, snapshots, new(TimeProvider.System), Quiet.Logger);
         var log = new DurableLog(_folder.Child(name), store, new(() => _free, static () => true, _time, Quiet.Logger), failed ?? (static failure => Assert.Fail(failure.Message)), sync);
