@@ -75,10 +75,11 @@ public sealed partial class CacheNode : IAsyncDisposable
         Clock = new(time);
         _submissions = new(time, options.RequestTimeout);
         _volume = new(options.DataDirectory, time, _logger);
-        var retention = new LogRetention(name => Leading is { } led ? _raft?.Replication.Matched(name, led.Term) : null, () => _volume.RoomLeft, _logger);
+        var retention = new LogRetention(name => Leading is { } led ? _raft?.Replication.Matched(name, led.Term) : null, RoomBytes, _logger);
         _snapshots = new(Path.Combine(options.DataDirectory, "snapshots"), options.SnapshotLogBytes, _logger)
         {
             FirstAfter = _members.Table.PartUpTo(options.Name),
+            RoomBytes = RoomBytes,
             Retention = retention,
         };
         _hasher = new(options.Name, report => SubmitAsync(report, SessionId.None), time, _logger, _stopping.Token);
@@ -146,6 +147,7 @@ public sealed partial class CacheNode : IAsyncDisposable
     {
         // Before the others are asked for anything: one that was let in and cannot take part is in the way of every other change of the members.
         _raftPort = RaftListener.Bind(new(_options.RaftBind, _options.RaftPort));
+        _volume.LookAgain(); // for RoomBytes, while the log is replayed
         await _log.InitializeAsync(token);
         Clock.StandAt(Read(0, static (store, _) => store.Now));
         _store.Listen(listener);
@@ -409,6 +411,9 @@ public sealed partial class CacheNode : IAsyncDisposable
             }
         }
     }
+
+    /// <summary>For a log that is longer than it has to be. A volume in memory may promise more than this process is allowed (docs/adr/0086).</summary>
+    private long RoomBytes() => _log.IsInMemory ? Math.Min(_volume.RoomLeft, MaxDataBytes / 2) : _volume.RoomLeft;
 
     /// <summary>Answers what waited too long, and sees to it that this node's run joins. Nothing here may wait for another node.</summary>
     private async Task HousekeepAsync(CancellationToken token)

@@ -23,8 +23,8 @@ internal static partial class LogLines
     [LoggerMessage(105, LogLevel.Information, "{Node} is too far behind for the log: it is sent the snapshot of log entry {Entry}, {Bytes} bytes")]
     internal static partial void SnapshotSent(this ILogger logger, string node, long entry, long bytes);
 
-    [LoggerMessage(106, LogLevel.Warning, "{Node} has not caught up within {Bytes} bytes of log ({FreeBytes} are free) and will need the state again. If this repeats, make room or raise ADVO_SNAPSHOT_LOG_BYTES")]
-    internal static partial void NotCaughtUp(this ILogger logger, string node, long bytes, long freeBytes);
+    [LoggerMessage(106, LogLevel.Warning, "{Node} has not caught up within {Bytes} bytes of log (there is room for {RoomBytes} more) and will need the state again. If this repeats, make room or raise ADVO_SNAPSHOT_LOG_BYTES")]
+    internal static partial void NotCaughtUp(this ILogger logger, string node, long bytes, long roomBytes);
 
     [LoggerMessage(110, LogLevel.Information, "This node leads term {Term}")]
     internal static partial void Leading(this ILogger logger, long term);

@@ -34,7 +34,7 @@ public sealed class CatchingUpTests(ITestOutputHelper output)
         await Eventually.Until("the log begins behind a snapshot of all keys", async () =>
         {
             await Write();
-            return new DirectoryInfo(Path.Combine(leader.DataDirectory, "snapshots")).GetFiles() is [var only] && only.Length > Keys * Value.Length;
+            return new DirectoryInfo(Path.Combine(leader.DataDirectory, "snapshots")).GetFiles() is [{ Extension: ".snapshot" } only] && only.Length > Keys * Value.Length;
         }, Limit);
 
         network.Degrade(lab.HostOf(other), StateIn16Seconds);

@@ -35,7 +35,7 @@ internal sealed class VolumeGuard(Func<long> freeBytes, Func<bool> canWrite, Tim
     /// <summary>Whether it is known to have too few bytes free: deleting files would help.</summary>
     internal bool LacksRoom => _lacksRoom;
 
-    /// <summary>The free bytes as of the last look.</summary>
+    /// <summary>The free bytes as of the last look; 0 before the first.</summary>
     internal long RoomLeft => Volatile.Read(ref _roomLeft);
 
     /// <summary>

@@ -7,9 +7,9 @@ namespace AdvoCache.Log;
 /// anew, and under a steady load for ever (docs/adr/0086). Thread-safe.
 /// </summary>
 /// <param name="matchIndex">The last entry that a node is known to have, or -1; null if this node does not lead.</param>
-/// <param name="freeBytes">Of the log's volume.</param>
+/// <param name="roomBytes">What the log may take beyond what it has.</param>
 /// <param name="logger">Is told of a node that is given up.</param>
-internal sealed class LogRetention(Func<string, long?> matchIndex, Func<long> freeBytes, ILogger logger)
+internal sealed class LogRetention(Func<string, long?> matchIndex, Func<long> roomBytes, ILogger logger)
 {
     /// <summary>The log behind the newest snapshot grows to at most so many times the usual distance between two.</summary>
     internal const int MaxDistances = 4;
@@ -29,7 +29,7 @@ internal sealed class LogRetention(Func<string, long?> matchIndex, Func<long> fr
 
     /// <summary>Whether the log is to keep what the newest snapshot stands for. To be asked when it would go, and again until the answer is no.</summary>
     /// <param name="entry">That the snapshot reaches up to.</param>
-    /// <param name="bytesSince">Of the log behind it. As much has to stay free on the volume.</param>
+    /// <param name="bytesSince">Of the log behind it. There has to be room for as much again.</param>
     /// <param name="distancesSince">The same in usual distances between two snapshots.</param>
     internal bool Keeps(long entry, long bytesSince, double distancesSince)
     {
@@ -44,7 +44,7 @@ internal sealed class LogRetention(Func<string, long?> matchIndex, Func<long> fr
                     _sent.Remove(node);
                 else if (matched >= entry || sent >= entry)
                     continue;
-                else if (distancesSince < MaxDistances && bytesSince < freeBytes())
+                else if (distancesSince < MaxDistances && bytesSince < roomBytes())
                     keeps = true;
                 else
                     GiveUp(node, bytesSince);
@@ -58,6 +58,6 @@ internal sealed class LogRetention(Func<string, long?> matchIndex, Func<long> fr
     private void GiveUp(string node, long bytesSince)
     {
         _sent.Remove(node);
-        logger.NotCaughtUp(node, bytesSince, freeBytes());
+        logger.NotCaughtUp(node, bytesSince, roomBytes());
     }
 }

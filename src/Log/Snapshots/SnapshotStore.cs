@@ -69,6 +69,9 @@ internal sealed class SnapshotStore
     /// </summary>
     internal double FirstAfter { init => _nextAfter = value; }
 
+    /// <summary>What the directory may take beyond what it has.</summary>
+    internal Func<long> RoomBytes { get; init; } = static () => long.MaxValue;
+
     /// <summary>Holds a snapshot back for longer while a node catches up.</summary>
     internal LogRetention? Retention { get; init; }
 
@@ -206,6 +209,8 @@ internal sealed class SnapshotStore
         var began = LogMeter.Snapshots.Begin();
         try
         {
+            // The log may not have got round to it, and a volume is planned for two.
+            DeleteOlderThan(_latest?.Index ?? 0);
             long length;
             using (var output = new FileStream(part, FileMode.Create, FileAccess.Write, FileShare.None, SmallBytes))
             {
@@ -264,7 +269,9 @@ internal sealed class SnapshotStore
     private double Distances(double bytes, double entries, SnapshotFile? behind)
     {
         var stateBytes = behind?.FileBytes ?? 0;
-        return Math.Max(bytes / Math.Max(_logBytesBetween, stateBytes), entries / Math.Max(EntriesBetween, stateBytes / StateBytesPerEntry));
+        // A longer log must not take the room of the next snapshot.
+        var entriesBetween = RoomBytes() >= 2 * stateBytes ? Math.Max(EntriesBetween, stateBytes / StateBytesPerEntry) : EntriesBetween;
+        return Math.Max(bytes / Math.Max(_logBytesBetween, stateBytes), entries / entriesBetween);
     }
 
     private SnapshotFile Keep(string part, long entry, long term, long length)

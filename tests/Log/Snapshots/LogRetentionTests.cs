@@ -5,7 +5,7 @@ namespace AdvoCache.Tests.Log.Snapshots;
 /// <summary>In each, n2 has been sent the state as of entry 10.</summary>
 public sealed class LogRetentionTests
 {
-    private const int FreeBytes = 1_000;
+    private const int RoomBytes = 1_000;
     private const int NotCaughtUp = 106;
 
     private readonly Dictionary<string, long?> _matched = new() { ["n2"] = -1, ["n3"] = -1 };
@@ -14,7 +14,7 @@ public sealed class LogRetentionTests
 
     public LogRetentionTests()
     {
-        _retention = new(node => _matched[node], static () => FreeBytes, _lines);
+        _retention = new(node => _matched[node], static () => RoomBytes, _lines);
         _retention.Sending("n2", 10);
     }
 
@@ -59,11 +59,11 @@ public sealed class LogRetentionTests
     }
 
     [Theory]
-    [InlineData(FreeBytes, 0)]
+    [InlineData(RoomBytes, 0)]
     [InlineData(0, LogRetention.MaxDistances)]
     public void A_node_is_given_up_when_the_log_takes_too_much(long bytes, double distances)
     {
-        Assert.True(_retention.Keeps(20, FreeBytes - 1, LogRetention.MaxDistances - 0.01));
+        Assert.True(_retention.Keeps(20, RoomBytes - 1, LogRetention.MaxDistances - 0.01));
         Assert.False(_retention.Keeps(20, bytes, distances));
         Assert.False(Keeps(30));
         Assert.Equal([NotCaughtUp], _lines.Ids);

@@ -125,12 +125,14 @@ public sealed class SnapshotStoreTests : IDisposable
         var members = new MemberTable(LogIndex.None, [Member("n3"), Member("n1"), Member("n2")]);
         var snapshots = new SnapshotStore(_folder.Path, logBytesBetween: 900_000, Quiet.Logger) { FirstAfter = members.PartUpTo(node) };
         var state = State(1);
+        var taken = new SortedSet<string>(StringComparer.Ordinal);
         for (var entry = 1; entry <= 27; entry++)
         {
             snapshots.EntryApplied(state, entry, 1, 100_000);
             await snapshots.Idle;
+            taken.UnionWith(Directory.GetFiles(_folder.Path));
         }
-        Assert.Equal(expected.Select(entry => PathOf(entry)), Directory.GetFiles(_folder.Path).Order(StringComparer.Ordinal));
+        Assert.Equal(expected.Select(entry => PathOf(entry)), taken.ToList());
 
         static ClusterMember Member(string name) => new(name, "localhost", 1, "ws://localhost", new("ws://localhost"));
     }
@@ -150,22 +152,35 @@ public sealed class SnapshotStoreTests : IDisposable
         Assert.Equal(SnapshotStore.EntriesBetween, snapshots.Latest?.Index);
     }
 
-    [Fact]
-    public async Task A_large_state_has_more_entries_between_two_snapshots()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_large_state_has_more_entries_between_two_snapshots_if_there_is_room(bool hasRoom)
     {
         var (state, session) = (new SheetStore(), new SessionId(new(1), 1));
         state.Apply(new JoinNode(session.Node, "n1".Utf8(), 0), SessionId.None);
         state.Apply(new OpenSheet("s".Utf8(), "hash".Utf8(), 100), session);
         for (var key = 0; key < 70; key++)
             state.Apply(new Set($"k{key}".Utf8(), new byte[1_000_000], TtlMs: 1), session);
-        var snapshots = await Taken((0, state));
-        snapshots.ShowNewest();
+        await Taken((0, state));
+        var stateBytes = new FileInfo(PathOf(0)).Length;
+        var snapshots = new SnapshotStore(_folder.Path, long.MaxValue, Quiet.Logger) { RoomBytes = () => (2 * stateBytes) - (hasRoom ? 0 : 1) };
+        snapshots.LoadNewest();
 
         var entry = 1;
         while (!snapshots.IsDueWith(1))
             snapshots.EntryApplied(state, entry++, 1, 1);
 
-        Assert.Equal(new FileInfo(PathOf(0)).Length / SnapshotStore.StateBytesPerEntry, entry);
+        Assert.Equal(hasRoom ? stateBytes / SnapshotStore.StateBytesPerEntry : SnapshotStore.EntriesBetween, entry);
+    }
+
+    [Fact]
+    public async Task Those_before_the_latest_go_before_another_is_written()
+    {
+        var snapshots = await Taken((10, State(1)), (20, State(2)));
+        snapshots.Take(State(3), 30, term: 3);
+        await snapshots.Idle;
+        Assert.Equal([PathOf(20), PathOf(30)], Directory.GetFiles(_folder.Path).Order(StringComparer.Ordinal));
     }
 
     [Fact]
