@@ -49,7 +49,8 @@ public class SnapshotBenchmarks
     {
         _file.Position = 0;
         SnapshotFormat.WriteHeader(_file, entry: 1, term: 1);
-        while (_copy!.TryReadNext(out var block)) // since the setup
+        _copy!.Complete(awaitCommand: static () => { }); // since the setup
+        while (_copy.TryReadNext(out var block))
             SnapshotFormat.WriteBlock(_file, block);
         return _file.Length;
     }

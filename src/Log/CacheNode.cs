@@ -82,7 +82,7 @@ public sealed partial class CacheNode : IAsyncDisposable
             RoomBytes = RoomBytes,
             Retention = retention,
         };
-        _hasher = new(options.Name, report => SubmitAsync(report, SessionId.None), time, _logger, _stopping.Token);
+        _hasher = new(options.Name, _snapshots.Gate, report => SubmitAsync(report, SessionId.None), time, _logger, _stopping.Token);
         _store = new(_submissions, _snapshots, Clock, _logger)
         {
             RunLost = Rejoin,
@@ -255,7 +255,8 @@ public sealed partial class CacheNode : IAsyncDisposable
         {
             if (_digest.Digest is not null && _digest.Index >= asked)
                 return _digest;
-            using var state = _store.Copy().State;
+            using var state = _store.BeginCopy().State;
+            state.Complete(_store.Gate.PassThrough);
             return _digest = (state.Index, StateDigest.Of(state));
         }
         finally

@@ -64,6 +64,9 @@ internal sealed class FairLock
 
     internal void Exit() => _lock.Exit();
 
+    /// <summary>Returns when whoever holds it now has let go.</summary>
+    internal void PassThrough() => EnterScope().Dispose();
+
     private void WaitBehind(ManualResetEventSlim ahead)
     {
         // More threads would only lengthen a queue that moves.

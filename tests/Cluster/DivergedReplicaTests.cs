@@ -80,6 +80,7 @@ public sealed class DivergedReplicaTests(ITestOutputHelper output)
         var blocks = new List<byte[]>();
         using (var state = new StateCopy(loaded.Store, new NativeBlocks()))
         {
+            state.Complete(awaitCommand: static () => { });
             while (state.TryReadNext(out var block))
                 blocks.Add(block.ToArray());
         }

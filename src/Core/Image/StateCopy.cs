@@ -3,9 +3,9 @@ using System.Buffers;
 namespace AdvoCache.Core;
 
 /// <summary>
-/// What a state was when this was made, to be read by another thread while the state goes on. Keys and values are not copied but lent, and the blocks of
-/// the image (<see cref="StateImage"/>) that hold entries are only made when they are read; so the state stands still for a moment and not for as long as
-/// its image takes.
+/// What a state was when this was made, to be read by another thread while the state goes on. Keys and values are not copied but lent, their slots
+/// are copied by that thread (<see cref="Complete"/>), and the blocks of the image (<see cref="StateImage"/>) that hold entries are only made when they are read.
+/// So the state stands still for a moment, however many entries it has.
 /// </summary>
 public sealed class StateCopy : IBlockSink, IDisposable
 {
@@ -14,6 +14,7 @@ public sealed class StateCopy : IBlockSink, IDisposable
     /// <summary>Each is a block of the image, or entries of which blocks are to be made.</summary>
     private readonly Queue<(int Block, LentEntries? Entries)> _parts = [];
     private readonly ArrayBufferWriter<byte> _made = StateImage.NewBlock();
+    private bool _isComplete;
 
     /// <param name="store">The state, which nobody may change meanwhile.</param>
     /// <param name="blocks">Where the copy lies; disposed of with it.</param>
@@ -46,9 +47,25 @@ public sealed class StateCopy : IBlockSink, IDisposable
     /// <summary>Of the last change in it.</summary>
     public LogIndex Index { get; }
 
+    /// <summary>Copies the slots. To be called once, and soon: until then the state saves each that it changes.</summary>
+    /// <param name="awaitCommand">Returns when the command that is being applied, if one is, is over, and this thread sees what it wrote; as taking the applier's lock does.</param>
+    /// <param name="betweenBlocks">Is called every 44 KiB at most.</param>
+    public void Complete(Action awaitCommand, Action? betweenBlocks = null)
+    {
+        foreach (var part in _parts)
+            part.Entries?.Slots.Copy(betweenBlocks);
+        awaitCommand();
+        foreach (var part in _parts)
+            part.Entries?.Slots.Undo();
+        _isComplete = true;
+    }
+
     /// <summary>The next block of the image, valid until the next call; false behind the last.</summary>
+    /// <exception cref="InvalidOperationException"><see cref="Complete"/> was not called.</exception>
     public bool TryReadNext(out ReadOnlySpan<byte> block)
     {
+        if (!_isComplete)
+            throw new InvalidOperationException("The copy is not complete.");
         block = default;
         if (!_parts.TryPeek(out var part))
             return false;
@@ -86,7 +103,7 @@ public sealed class StateCopy : IBlockSink, IDisposable
 public interface IBlockStore : IDisposable
 {
     /// <summary>A block by its number.</summary>
-    ReadOnlySpan<byte> this[int number] { get; }
+    Span<byte> this[int number] { get; }
 
     /// <summary>Copies a block, to an address that is a multiple of eight; answers its number, which is one more than the last one's.</summary>
     int Add(ReadOnlySpan<byte> block);

@@ -12,7 +12,7 @@ public static class StateDigest
         return Convert.ToHexStringLower(hash.GetHashAndReset());
     }
 
-    /// <summary>The same, of a copy that nobody has read from; afterwards all of it is read.</summary>
+    /// <summary>The same, of a complete copy that nobody has read from; afterwards all of it is read.</summary>
     /// <param name="copy">Of a state or a slice.</param>
     /// <param name="betweenBlocks">Is called every 64 KiB or so.</param>
     public static string Of(StateCopy copy, Action? betweenBlocks = null)

@@ -4,7 +4,7 @@ namespace AdvoCache.Core;
 /// The order in which the entries of a sheet end. Those with one time to live end as they were set, so they stand in a queue, where every step is O(1); what does not fit
 /// at either end of it is in a heap, O(log n) (docs/adr/0060). Who is where depends on the past; the order does not.
 /// </summary>
-internal sealed class EndOrder(SlotBlocks<EntrySlot> slots)
+internal sealed class EndOrder(EntrySlots slots)
 {
     /// <summary>What <see cref="EntrySlot.Earlier"/> is outside of the queue.</summary>
     internal const int NotQueued = -2;
@@ -31,7 +31,7 @@ internal sealed class EndOrder(SlotBlocks<EntrySlot> slots)
     /// <summary>Removes a slot, if it is there. Its end and version may have changed since it was added.</summary>
     internal void Remove(int slot)
     {
-        ref var removed = ref slots[slot];
+        ref var removed = ref slots.Change(slot);
         if (removed.Earlier == NotQueued)
         {
             _heap.Remove(slot);
@@ -71,14 +71,14 @@ internal sealed class EndOrder(SlotBlocks<EntrySlot> slots)
     /// <summary>Makes them neighbours in the queue; none stands for either end of it.</summary>
     private void Join(int earlier, int later)
     {
-        (earlier == None ? ref _head : ref slots[earlier].Later) = later;
-        (later == None ? ref _tail : ref slots[later].Earlier) = earlier;
+        (earlier == None ? ref _head : ref slots.Change(earlier).Later) = later;
+        (later == None ? ref _tail : ref slots.Change(later).Earlier) = earlier;
     }
 
     private bool ComesBefore(int one, int other) => new ByEnd(slots).ComesBefore(one, other);
 
     /// <summary>The same on every node, since no two have one version.</summary>
-    private readonly struct ByEnd(SlotBlocks<EntrySlot> slots) : IHeapOrder<int>
+    private readonly struct ByEnd(EntrySlots slots) : IHeapOrder<int>
     {
         public bool ComesBefore(int one, int other)
         {
@@ -87,6 +87,6 @@ internal sealed class EndOrder(SlotBlocks<EntrySlot> slots)
             return left.ExpiresAt != right.ExpiresAt ? left.ExpiresAt < right.ExpiresAt : left.Version < right.Version;
         }
 
-        public ref int PlaceOf(int item) => ref slots[item].Later;
+        public ref int PlaceOf(int item) => ref slots.Change(item).Later;
     }
 }

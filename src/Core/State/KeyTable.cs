@@ -4,7 +4,7 @@ namespace AdvoCache.Core;
 /// Finds the slot of a key in O(1): a hash table chained through the slots themselves. It grows by a bucket for each key (linear hashing: Litwin, 1980),
 /// so the applier never stops to move all of them. The hash is seeded per process: it decides nothing but a bucket, and nothing ever walks a bucket order.
 /// </summary>
-internal sealed class KeyTable(SlotBlocks<EntrySlot> slots, ContentPages contents)
+internal sealed class KeyTable(EntrySlots slots, ContentPages contents)
 {
     /// <summary>The first slot of each bucket, plus one.</summary>
     private readonly SlotBlocks<int> _buckets = new();
@@ -42,7 +42,7 @@ internal sealed class KeyTable(SlotBlocks<EntrySlot> slots, ContentPages content
     internal void Remove(int slot)
     {
         Count--;
-        ref var removed = ref slots[slot];
+        ref readonly var removed = ref slots[slot];
         if (FirstIn(removed.Hash) == slot)
         {
             Bucket(removed.Hash) = removed.NextInBucket + 1;
@@ -51,7 +51,7 @@ internal sealed class KeyTable(SlotBlocks<EntrySlot> slots, ContentPages content
         var before = FirstIn(removed.Hash);
         while (slots[before].NextInBucket != slot)
             before = slots[before].NextInBucket;
-        slots[before].NextInBucket = removed.NextInBucket;
+        slots.Change(before).NextInBucket = removed.NextInBucket;
     }
 
     /// <summary>Forgets all slots and takes those that are filled in.</summary>
@@ -88,7 +88,7 @@ internal sealed class KeyTable(SlotBlocks<EntrySlot> slots, ContentPages content
 
     private void Link(int slot)
     {
-        ref var linked = ref slots[slot];
+        ref var linked = ref slots.Change(slot);
         linked.NextInBucket = FirstIn(linked.Hash);
         Bucket(linked.Hash) = slot + 1;
     }

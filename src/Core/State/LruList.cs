@@ -1,7 +1,7 @@
 namespace AdvoCache.Core;
 
 /// <summary>The order in which the entries of a sheet were used last: a doubly linked list through their slots, every step of it O(1).</summary>
-internal sealed class LruList(SlotBlocks<EntrySlot> slots)
+internal sealed class LruList(EntrySlots slots)
 {
     internal int Hottest { get; private set; } = EntrySlot.None;
 
@@ -22,23 +22,23 @@ internal sealed class LruList(SlotBlocks<EntrySlot> slots)
 
     internal void LinkAsHottest(int slot)
     {
-        ref var linked = ref slots[slot];
+        ref var linked = ref slots.Change(slot);
         (linked.Hotter, linked.Colder) = (EntrySlot.None, Hottest);
         if (Hottest == EntrySlot.None)
             Coldest = slot;
         else
-            slots[Hottest].Hotter = slot;
+            slots.Change(Hottest).Hotter = slot;
         Hottest = slot;
     }
 
     internal void LinkAsColdest(int slot)
     {
-        ref var linked = ref slots[slot];
+        ref var linked = ref slots.Change(slot);
         (linked.Hotter, linked.Colder) = (Coldest, EntrySlot.None);
         if (Coldest == EntrySlot.None)
             Hottest = slot;
         else
-            slots[Coldest].Colder = slot;
+            slots.Change(Coldest).Colder = slot;
         Coldest = slot;
     }
 
@@ -48,10 +48,10 @@ internal sealed class LruList(SlotBlocks<EntrySlot> slots)
         if (hotter == EntrySlot.None)
             Hottest = colder;
         else
-            slots[hotter].Colder = colder;
+            slots.Change(hotter).Colder = colder;
         if (colder == EntrySlot.None)
             Coldest = hotter;
         else
-            slots[colder].Hotter = hotter;
+            slots.Change(colder).Hotter = hotter;
     }
 }

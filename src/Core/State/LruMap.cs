@@ -17,7 +17,7 @@ public sealed class LruMap : IEntrySlots
     /// <summary>A sweep passes about so many slots in the time that it takes to remove one entry by itself.</summary>
     private const int SweptSlotsPerRemoval = 5;
 
-    private readonly SlotBlocks<EntrySlot> _slots = new();
+    private readonly EntrySlots _slots = new();
     private readonly ContentPages _contents = new();
     private readonly KeyTable _byKey;
     private readonly LruList _byUse;
@@ -106,7 +106,7 @@ public sealed class LruMap : IEntrySlots
     }
 
     /// <summary>Lends them as they are, with their order, versions and ends.</summary>
-    internal LentEntries Lend(LogIndex now, IBlockStore blocks) => new(Lend(now), _slots, _contents, HottestSlot, blocks);
+    internal LentEntries Lend(LogIndex now, IBlockStore blocks) => new(Lend(now), Pages(), _slots.BeginCopy(blocks), HottestSlot);
 
     /// <summary>The slot at which the search for a key with that hash begins, or none.</summary>
     internal int FirstInBucket(int hash) => _byKey.FirstInBucket(hash);
@@ -134,7 +134,7 @@ public sealed class LruMap : IEntrySlots
             _byUse.Heat(slot);
             Replace(slot, key, value);
         }
-        _slots[slot].Version = version;
+        _slots.Change(slot).Version = version;
         return EntryAt(slot);
     }
 
@@ -142,7 +142,7 @@ public sealed class LruMap : IEntrySlots
     internal void EndAt(in Entry entry, Moment at)
     {
         _ends.Remove(entry.Slot);
-        _slots[entry.Slot].ExpiresAt = at;
+        _slots.Change(entry.Slot).ExpiresAt = at;
         if (at != Moment.Never)
             _ends.Add(entry.Slot);
     }
@@ -170,7 +170,7 @@ public sealed class LruMap : IEntrySlots
             return false;
         Fill(slot, key, value, hash);
         _byUse.LinkAsColdest(slot);
-        _slots[slot].Version = version;
+        _slots.Change(slot).Version = version;
         EndAt(EntryAt(slot), expiresAt);
         return true;
     }
@@ -180,7 +180,7 @@ public sealed class LruMap : IEntrySlots
         AddSlotsTo(slot);
         if (!IsUnknown(slot))
             return false;
-        _slots[slot].Earlier = EndOrder.NotQueued;
+        _slots.Change(slot).Earlier = EndOrder.NotQueued;
         _freeSlots.Add(slot);
         return true;
     }
@@ -207,14 +207,14 @@ public sealed class LruMap : IEntrySlots
 
     private void Fill(int slot, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, int hash)
     {
-        _slots[slot] = new() { Content = _contents.Add(key, value), Hash = hash, ExpiresAt = Moment.Never, Earlier = EndOrder.NotQueued, Later = HeapPlace.Outside };
+        _slots.Change(slot) = new() { Content = _contents.Add(key, value), Hash = hash, ExpiresAt = Moment.Never, Earlier = EndOrder.NotQueued, Later = HeapPlace.Outside };
         _byKey.Add(slot);
         Bytes += key.Length + value.Length;
     }
 
     private void Replace(int slot, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
-        ref var known = ref _slots[slot];
+        ref var known = ref _slots.Change(slot);
         Bytes += value.Length - _contents[known.Content].Value.Length;
         if (!IsLent(known.Version) && _contents.TryOverwrite(known.Content, value))
             return;
@@ -250,7 +250,7 @@ public sealed class LruMap : IEntrySlots
         _freeSlots.AddRange(slots);
         _byKey.Rebuild();
         for (var slot = 0; slot < SlotCount; slot++)
-            _contents.MoveIfSparse(ref _slots[slot].Content);
+            _contents.MoveIfSparse(ref _slots.Change(slot).Content);
         EmptySparsePages();
     }
 
@@ -261,7 +261,7 @@ public sealed class LruMap : IEntrySlots
         _byUse.Unlink(slot);
         Bytes -= ContentIn(slot).Length;
         _contents.Remove(_slots[slot].Content);
-        _slots[slot] = default;
+        _slots.Change(slot) = default;
     }
 
     private bool IsLent(LogIndex version) => version <= _lentForGood || (_lent is { IsReturned: false } && version <= _lent.UpTo);
@@ -276,7 +276,7 @@ public sealed class LruMap : IEntrySlots
                 var left = _contents[place];
                 var slot = _byKey.Find(left.Key, KeyTable.HashOf(left.Key));
                 if (slot != None && _slots[slot].Content == place)
-                    _slots[slot].Content = _contents.Add(left.Key, left.Value);
+                    _slots.Change(slot).Content = _contents.Add(left.Key, left.Value);
             }
             _contents.Drop(page);
         }

@@ -4,7 +4,7 @@ namespace AdvoCache.Core;
 /// Structs in blocks, named by number: few of them take one small block, and from then on growing copies nothing, so that the applier never stops
 /// for it. A reference into it is good until a slot is added.
 /// </summary>
-public sealed class SlotBlocks<T>
+public class SlotBlocks<T>
     where T : struct
 {
     private const int BlockShift = 10;
@@ -17,8 +17,6 @@ public sealed class SlotBlocks<T>
     private T[] _first = [];
 
     public int Count { get; private set; }
-
-    internal int Blocks => _blocks.Count;
 
     public ref T this[int slot] => ref (uint)slot < (uint)_first.Length ? ref _first[slot] : ref _blocks[slot >> BlockShift][slot & (BlockSlots - 1)];
 
@@ -34,8 +32,14 @@ public sealed class SlotBlocks<T>
         return Count++;
     }
 
-    /// <summary>Of all blocks but the last all slots were added.</summary>
-    internal ReadOnlySpan<T> Block(int number) => _blocks[number].AsSpan(0, int.Min(Count - (number << BlockShift), BlockSlots));
+    /// <summary>The slots that were added so far, block by block.</summary>
+    internal ReadOnlyMemory<T>[] Blocks()
+    {
+        var blocks = new ReadOnlyMemory<T>[_blocks.Count];
+        for (var number = 0; number < blocks.Length; number++)
+            blocks[number] = _blocks[number].AsMemory(0, int.Min(Count - (number << BlockShift), BlockSlots));
+        return blocks;
+    }
 
     /// <summary>The block that a slot lies in, and where there.</summary>
     internal static (int Block, int Place) PlaceOf(int slot) => (slot >> BlockShift, slot & (BlockSlots - 1));

@@ -42,10 +42,11 @@ internal sealed class JoinServer(
         // What the node's former self has helped to commit may not be applied yet, nor known here to be committed (docs/adr/0055).
         await log.WaitForApplyAsync(log.LastSyncedEntryIndex, token);
         await Task.Yield(); // off the socket's thread, on which Raft may wait, and off the applier's
-        var (state, entry, entryTerm) = store.Copy();
+        var (state, entry, entryTerm) = store.BeginCopy();
         using (state)
         {
             retention.Sending(name, entry);
+            state.Complete(store.Gate.PassThrough);
             logger.TransferStarted(name, entry);
             await StateTransfer.BeginAsync(link, new(entry, entryTerm, term.Term, admitted.Incarnation), token);
             await StateTransfer.SendAsync(link, state, entry, entryTerm, token);

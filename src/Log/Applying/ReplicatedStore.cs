@@ -101,8 +101,8 @@ internal sealed class ReplicatedStore : IEntryApplier, ICommandObserver
     /// <summary>Ends what <see cref="FetchSnapshot"/> began.</summary>
     internal CancellationToken Stopping { get; init; }
 
-    /// <summary>The state, with the Raft entry and its term that it reaches up to.</summary>
-    internal (StateCopy State, long Entry, long Term) Copy()
+    /// <summary>The state, yet to be completed, with the Raft entry and its term that it reaches up to.</summary>
+    internal (StateCopy State, long Entry, long Term) BeginCopy()
     {
         using (Gate.EnterScope())
             return (new StateCopy(_store, new NativeBlocks()), _reaches.Entry, _reaches.Term);

@@ -5,15 +5,16 @@ using Microsoft.Extensions.Logging;
 namespace AdvoCache.Log;
 
 /// <summary>
-/// Takes the digests of slices beside the running node, which stands still only for their copies, and reports them (docs/adr/0075). To be used under the store's gate.
+/// Takes the digests of slices beside the running node, which stands still only to lend them, and reports them (docs/adr/0075). To be used under the store's gate.
 /// Invariant: no more than <see cref="MaxUnderWay"/> copies are kept, and the operator is told of each comparison that is left out.
 /// </summary>
 /// <param name="self">This node's name.</param>
+/// <param name="gate">The store's.</param>
 /// <param name="submit">Puts a report into the log; no reply: that has failed.</param>
 /// <param name="time">For the pause before another attempt.</param>
 /// <param name="logger">Hears what is left out.</param>
 /// <param name="stopping">Ends what is under way.</param>
-internal sealed class SliceHasher(string self, Func<ReportDigest, Task<Reply?>> submit, TimeProvider time, ILogger logger, CancellationToken stopping)
+internal sealed class SliceHasher(string self, FairLock gate, Func<ReportDigest, Task<Reply?>> submit, TimeProvider time, ILogger logger, CancellationToken stopping)
 {
     /// <summary>The leader orders the next when it is through itself; a slower node would always miss the slice behind a large one if it took only one at a time.</summary>
     private const int MaxUnderWay = 2;
@@ -26,7 +27,7 @@ internal sealed class SliceHasher(string self, Func<ReportDigest, Task<Reply?>> 
     internal Task Idle => Task.WhenAll(_underWay);
 
     /// <param name="entry">Names the comparison.</param>
-    /// <param name="slice">Of the state as it is now; copied before this returns.</param>
+    /// <param name="slice">Of the state as it is now; lent before this returns.</param>
     internal void Begin(long entry, StateSlice slice)
     {
         _underWay.RemoveAll(static reporting => reporting.IsCompleted);
@@ -61,7 +62,13 @@ internal sealed class SliceHasher(string self, Func<ReportDigest, Task<Reply?>> 
         using var copy = new StateCopy(slice, new NativeBlocks());
         var courtesy = new Courtesy();
         // Not in the pool, where others would wait for it.
-        return await Task.Factory.StartNew(() => StateDigest.Of(copy, BetweenBlocks), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        return await Task.Factory.StartNew(Hash, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+        string Hash()
+        {
+            copy.Complete(gate.PassThrough, BetweenBlocks);
+            return StateDigest.Of(copy, BetweenBlocks);
+        }
 
         void BetweenBlocks()
         {

@@ -27,7 +27,7 @@ internal sealed unsafe partial class NativeBlocks : IBlockStore
     private nint _next;
     private int _room;
 
-    public ReadOnlySpan<byte> this[int number] => new((void*)_blocks[number].Start, _blocks[number].Length);
+    public Span<byte> this[int number] => new((void*)_blocks[number].Start, _blocks[number].Length);
 
     public int Add(ReadOnlySpan<byte> block)
     {
@@ -36,7 +36,7 @@ internal sealed unsafe partial class NativeBlocks : IBlockStore
         {
             _room = Math.Max(ChunkBytes, length);
             _next = (nint)NativeMemory.AlignedAlloc((nuint)_room, HugePageBytes);
-            // The applier waits for this copy, and a page of the usual size would cost it a fault for each 4 KiB. A kernel that has no others says no.
+            // A page of the usual size would cost a fault for each 4 KiB. A kernel that has no others says no.
             // Not for the beginning, which is all that a small state needs: a fresh huge page can take milliseconds (docs/adr/0064).
             var usual = _chunks.Count == 0 ? HugePageBytes : 0;
             if (OperatingSystem.IsLinux())

@@ -207,21 +207,20 @@ internal sealed class SnapshotStore
     {
         var part = PathOf(entry) + PartSuffix;
         var began = LogMeter.Snapshots.Begin();
+        var courtesy = new Courtesy();
         try
         {
+            state.Complete(Gate.PassThrough, GiveWay);
             // The log may not have got round to it, and a volume is planned for two.
             DeleteOlderThan(_latest?.Index ?? 0);
             long length;
             using (var output = new FileStream(part, FileMode.Create, FileAccess.Write, FileShare.None, SmallBytes))
             {
                 SnapshotFormat.WriteHeader(output, entry, term);
-                var courtesy = new Courtesy();
                 while (state.TryReadNext(out var block))
                 {
                     SnapshotFormat.WriteBlock(output, block);
-                    // From then on the log takes more room for as long as this lasts.
-                    if (Volatile.Read(ref _bytesSince) < _logBytesBetween / BehindPart)
-                        courtesy.GiveWay();
+                    GiveWay();
                 }
                 output.Flush();
                 Medium.Sync(output.SafeFileHandle);
@@ -242,6 +241,13 @@ internal sealed class SnapshotStore
         finally
         {
             state.Dispose();
+        }
+
+        void GiveWay()
+        {
+            // From then on the log takes more room for as long as this lasts.
+            if (Volatile.Read(ref _bytesSince) < _logBytesBetween / BehindPart)
+                courtesy.GiveWay();
         }
     }
 

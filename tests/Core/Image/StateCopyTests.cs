@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AdvoCache.Core;
 using AdvoCache.Tests.Core.Drawing;
 using FsCheck.Xunit;
@@ -8,6 +9,8 @@ namespace AdvoCache.Tests.Core.Image;
 [Properties(Arbitrary = [typeof(Rolls)], EndSize = 300)]
 public sealed class StateCopyTests
 {
+    private const int LargeKeys = 6000;
+
     [Property]
     public void A_copy_has_the_image_of_the_state_as_it_was(Rolls before, Rolls after)
     {
@@ -38,6 +41,7 @@ public sealed class StateCopyTests
         before.Play(state);
         var image = Images.Take(state);
         using var copy = new StateCopy(state, new Blocks());
+        copy.Complete(Nothing);
         foreach (var expected in image)
         {
             Assert.True(copy.TryReadNext(out var block));
@@ -47,26 +51,124 @@ public sealed class StateCopyTests
         Assert.False(copy.TryReadNext(out _));
     }
 
-    [Fact]
-    public void A_large_sheet_may_change_altogether_while_it_is_read()
+    [Property]
+    public void Copies_that_overlap_each_have_their_own_moment(Rolls before, Rolls between, Rolls after)
     {
-        var scene = With();
-        scene.When(Order.Open("big", capacity: 5000), Ann);
-        for (var key = 0; key < 6000; key++)
-            scene.When(Order.Set($"key {key}", new string('x', 100 + (key % 100))), Ann);
-        scene.When(Order.DeleteBySuffix("7"), Ann);
+        var state = StepDraw.PeopledStore();
+        before.Play(state);
+        var firstImage = Images.Take(state);
+        using var first = new StateCopy(state, new Blocks());
+        between.Play(state);
+        new StateCopy(state, new Blocks()).Dispose();
+        var secondImage = Images.Take(state);
+        using var second = new StateCopy(state, new Blocks());
+        before.Play(state);
+        Assert.Equal(firstImage, Read(first));
+        after.Play(state);
+        Assert.Equal(secondImage, Read(second));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    [InlineData(5)]
+    public void A_large_sheet_may_change_altogether_while_it_is_copied(int behindBlock)
+    {
+        var scene = Large();
         var digest = StateDigest.Of(scene.Store);
+        var blocks = 0;
 
         using var copy = new StateCopy(scene.Store, new Blocks());
-        for (var key = 6000; key > 0; key--)
-            scene.When(Order.Set($"key {key}", "1"), Ann);
-        scene.When(Order.DeleteBySuffix("8"), Ann);
+        copy.Complete(Nothing, betweenBlocks: () =>
+        {
+            if (++blocks != behindBlock)
+                return;
+            scene.When(Order.DeleteByPrefix("key 2"), Ann);
+            SetAll(scene);
+            scene.When(Order.DeleteByPrefix("key"), Ann);
+        });
         Assert.Equal(digest, StateDigest.Of(copy));
         Assert.NotEqual(digest, StateDigest.Of(scene.Store));
     }
 
+    [Fact]
+    public async Task Another_thread_may_change_it_meanwhile()
+    {
+        var (scene, gate, random) = (Large(), new Lock(), new Random(1));
+        for (var round = 0; round < 50; round++)
+        {
+            var digest = StateDigest.Of(scene.Store);
+            using var copy = new StateCopy(scene.Store, new Blocks());
+            var completing = Task.Factory.StartNew(
+                () => copy.Complete(() => gate.EnterScope().Dispose()), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+            for (var sets = 0; sets < 1000 && !completing.IsCompleted; sets++)
+            {
+                lock (gate)
+                    scene.When(Order.Set($"key {random.Next(LargeKeys)}", $"{round}"), Ann);
+            }
+            await completing;
+            Assert.Equal(digest, StateDigest.Of(copy));
+        }
+    }
+
+    [Fact]
+    public void The_slots_are_copied_by_the_reader_who_then_awaits_the_applier()
+    {
+        var blocks = new Blocks();
+        using var copy = new StateCopy(Large().Store, blocks);
+        Assert.InRange(blocks.Bytes, 1, 2000);
+        Assert.Throws<InvalidOperationException>(() => copy.TryReadNext(out _));
+        var awaitedAt = 0;
+        copy.Complete(awaitCommand: () => awaitedAt = blocks.Bytes);
+        Assert.Equal(blocks.Bytes, awaitedAt);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_state_lets_go_of_a_copy_that_was_read_or_given_up(bool isRead)
+    {
+        var scene = Large();
+        var blocks = Copy();
+        SetAll(scene);
+        GC.Collect();
+        Assert.False(blocks.IsAlive);
+        GC.KeepAlive(scene);
+
+        [MethodImpl(MethodImplOptions.NoInlining)]
+        WeakReference Copy()
+        {
+            var into = new Blocks();
+            using var copy = new StateCopy(scene.Store, into);
+            if (isRead)
+                Read(copy);
+            return new(into);
+        }
+    }
+
+    private static Scene Large()
+    {
+        var scene = With();
+        scene.When(Order.Open("big", capacity: 5000), Ann);
+        for (var key = 0; key < LargeKeys; key++)
+            scene.When(Order.Set($"key {key}", new string('x', 100 + (key % 100))), Ann);
+        scene.When(Order.DeleteBySuffix("7"), Ann);
+        return scene;
+    }
+
+    private static void SetAll(Scene scene)
+    {
+        for (var key = LargeKeys; key > 0; key--)
+            scene.When(Order.Set($"key {key}", "1"), Ann);
+    }
+
+    private static void Nothing()
+    {
+    }
+
     private static List<byte[]> Read(StateCopy copy)
     {
+        copy.Complete(Nothing);
         var blocks = new List<byte[]>();
         while (copy.TryReadNext(out var block))
             blocks.Add(block.ToArray());
@@ -77,7 +179,9 @@ public sealed class StateCopyTests
     {
         private readonly List<byte[]> _blocks = [];
 
-        public ReadOnlySpan<byte> this[int number] => _blocks[number];
+        internal int Bytes => _blocks.Sum(static block => block.Length);
+
+        public Span<byte> this[int number] => _blocks[number];
 
         public int Add(ReadOnlySpan<byte> block)
         {

@@ -9,7 +9,7 @@ public sealed class EndOrderTests
 {
     private const int Slots = 40;
 
-    private readonly SlotBlocks<EntrySlot> _slots = new();
+    private readonly EntrySlots _slots = new();
     private readonly EndOrder _ends;
     private long _version;
 
@@ -17,7 +17,7 @@ public sealed class EndOrderTests
     {
         _ends = new(_slots);
         for (var slot = 0; slot < Slots; slot++)
-            _slots[_slots.Add()] = new() { Earlier = EndOrder.NotQueued, Later = HeapPlace.Outside };
+            _slots.Change(_slots.Add()) = new() { Earlier = EndOrder.NotQueued, Later = HeapPlace.Outside };
     }
 
     /// <summary>Mostly with one time to live, so that the queue grows long and the others break into it.</summary>
@@ -73,7 +73,7 @@ public sealed class EndOrderTests
 
     private void EndAt(int slot, long at)
     {
-        (_slots[slot].ExpiresAt, _slots[slot].Version) = (new(at), new(++_version));
+        (_slots.Change(slot).ExpiresAt, _slots.Change(slot).Version) = (new(at), new(++_version));
         _ends.Remove(slot);
         _ends.Add(slot);
     }

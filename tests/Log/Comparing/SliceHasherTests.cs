@@ -10,6 +10,7 @@ public sealed class SliceHasherTests : IDisposable
 {
     private static readonly SessionId Ann = new(new(1), 1);
 
+    private readonly FairLock _gate = new();
     private readonly SheetStore _store = new();
     private readonly ConcurrentQueue<ReportDigest> _reported = [];
     private readonly TaskCompletionSource _mayReport = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -20,7 +21,7 @@ public sealed class SliceHasherTests : IDisposable
 
     public SliceHasherTests()
     {
-        _hasher = new("n1", SubmitAsync, TimeProvider.System, _lines, _stopping.Token);
+        _hasher = new("n1", _gate, SubmitAsync, TimeProvider.System, _lines, _stopping.Token);
         _store.Apply(new JoinNode(Ann.Node, "n1".Utf8(), 0), SessionId.None);
         _store.Apply(new OpenSheet("s".Utf8(), "hash".Utf8(), 10_000), Ann);
         SetAll("1");
@@ -70,9 +71,10 @@ public sealed class SliceHasherTests : IDisposable
         Assert.Empty(_lines.Ids);
     }
 
-    private static string DigestOf(StateSlice slice)
+    private string DigestOf(StateSlice slice)
     {
         using var copy = new StateCopy(slice, new NativeBlocks());
+        copy.Complete(_gate.PassThrough);
         return StateDigest.Of(copy);
     }
 
@@ -100,6 +102,9 @@ public sealed class SliceHasherTests : IDisposable
     private void SetAll(string value)
     {
         for (var key = 0; key < 5_000; key++)
-            _store.Apply(new Set($"k{key}".Utf8(), value.Utf8(), 60_000), Ann);
+        {
+            using (_gate.EnterScope())
+                _store.Apply(new Set($"k{key}".Utf8(), value.Utf8(), 60_000), Ann);
+        }
     }
 }

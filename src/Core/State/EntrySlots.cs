@@ -1,0 +1,45 @@
+using System.Runtime.CompilerServices;
+
+namespace AdvoCache.Core;
+
+/// <summary>The slots of a sheet. Invariant: each is written to through <see cref="Change"/> alone, so that the copies under way hear of it first.</summary>
+internal sealed class EntrySlots : SlotBlocks<EntrySlot>
+{
+    /// <summary>None, nearly always.</summary>
+    private List<SlotsCopy>? _copies;
+
+    internal new ref readonly EntrySlot this[int slot] => ref base[slot];
+
+    /// <summary>The slot, to be written to within this command.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    internal ref EntrySlot Change(int slot)
+    {
+        if (_copies is { } copies)
+            SaveFor(copies, slot);
+        return ref base[slot];
+    }
+
+    /// <summary>Of all of them as they are now.</summary>
+    internal SlotsCopy BeginCopy(IBlockStore into)
+    {
+        var copy = new SlotsCopy(Blocks(), Count, into);
+        ForgetCopiesThatAreThrough();
+        (_copies ??= []).Add(copy);
+        return copy;
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private void SaveFor(List<SlotsCopy> copies, int slot)
+    {
+        foreach (var copy in copies)
+            copy.Save(slot, this[slot]);
+        ForgetCopiesThatAreThrough();
+    }
+
+    private void ForgetCopiesThatAreThrough()
+    {
+        _copies?.RemoveAll(static copy => copy.IsThrough);
+        if (_copies is [])
+            _copies = null;
+    }
+}
