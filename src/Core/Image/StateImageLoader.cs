@@ -26,7 +26,7 @@ public sealed class StateImageLoader
             BlockKind.Sessions => AddSessions(ref reader),
             BlockKind.Locks => AddLocks(ref reader),
             BlockKind.Waiters => AddWaiters(ref reader),
-            BlockKind.End => IsSheetWhole && (_ended = true),
+            BlockKind.End => TryEndSheet() && (_ended = true),
             _ => false,
         };
         return fits && !reader.Failed && reader.AtEnd;
@@ -35,7 +35,7 @@ public sealed class StateImageLoader
     /// <summary>The store, once the last block was added; null before.</summary>
     public SheetStore? Finish() => _ended ? _store : null;
 
-    private bool IsSheetWhole => _sheet is null || _sheet.Entries.IsWhole;
+    private bool TryEndSheet() => _sheet is null || _sheet.Entries.TryEndRestore();
 
     private bool AddHeader(ref ByteReader reader)
     {
@@ -62,7 +62,7 @@ public sealed class StateImageLoader
         var capacity = reader.Signed();
         var lingerUntil = new Moment(reader.Signed());
         var lastChange = new LogIndex(reader.Signed());
-        if (reader.Failed || !IsSheetWhole || capacity is < 1 or > Sheet.MaxCapacity || number.Value < 1 || number.Value > _store.LastSheetNumber || lastChange > _store.Index)
+        if (reader.Failed || !TryEndSheet() || capacity is < 1 or > Sheet.MaxCapacity || number.Value < 1 || number.Value > _store.LastSheetNumber || lastChange > _store.Index)
             return false;
         _sheet = new(number, name, hash, (int)capacity) { LastChange = lastChange };
         _store.Expiry.Schedule(_sheet.Linger, lingerUntil);

@@ -67,6 +67,31 @@ internal sealed class KeyTable(EntrySlots slots, ContentPages contents)
         }
     }
 
+    /// <summary>Has an empty table take the slots that are filled in. The buckets come first, so that no key is moved (docs/adr/0089). False: two have one key.</summary>
+    internal bool TryBuild(int expectedKeys)
+    {
+        while (_buckets.Count < expectedKeys)
+            AddBucket();
+        Rebuild();
+        for (var slot = 0; slot < slots.Count; slot++)
+        {
+            if (!slots[slot].Content.IsNone && ComesAgainInBucket(slots[slot]))
+                return false;
+        }
+        return true;
+    }
+
+    /// <summary>Unlike <see cref="Find"/> it seldom needs the key, which lies elsewhere in memory.</summary>
+    private bool ComesAgainInBucket(in EntrySlot entry)
+    {
+        for (var other = entry.NextInBucket; other != EntrySlot.None; other = slots[other].NextInBucket)
+        {
+            if (slots[other].Hash == entry.Hash && contents[slots[other].Content].Key.SequenceEqual(contents[entry.Content].Key))
+                return true;
+        }
+        return false;
+    }
+
     /// <summary>Adds the bucket that shares the keys of an earlier one.</summary>
     private void AddBucket()
     {

@@ -67,9 +67,6 @@ public sealed class LruMap : IEntrySlots
 
     internal int HottestSlot => _byUse.Hottest;
 
-    /// <summary>Whether every slot is either used or free, as is always so outside of a restore.</summary>
-    internal bool IsWhole => Count + _freeSlots.Count == _slots.Count;
-
     /// <summary>The end and the version of the entry that ends first; (never, none) when none ever does.</summary>
     internal (Moment At, LogIndex Version) FirstEnd => _ends.First is not None and var first ? (_slots[first].ExpiresAt, _slots[first].Version) : (Moment.Never, LogIndex.None);
 
@@ -127,6 +124,7 @@ public sealed class LruMap : IEntrySlots
         {
             slot = TakeSlot();
             Fill(slot, key, value, hash);
+            _byKey.Add(slot);
             _byUse.LinkAsHottest(slot);
         }
         else
@@ -164,11 +162,10 @@ public sealed class LruMap : IEntrySlots
     /// <summary>Puts back what a state image holds: entries hottest first, in their slots, then the free slots in order. False: it cannot be.</summary>
     internal bool TryRestore(int slot, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, LogIndex version, Moment expiresAt)
     {
-        var hash = KeyTable.HashOf(key);
         AddSlotsTo(slot);
-        if (!IsUnknown(slot) || _byKey.Find(key, hash) != None)
+        if (!IsUnknown(slot))
             return false;
-        Fill(slot, key, value, hash);
+        Fill(slot, key, value, KeyTable.HashOf(key));
         _byUse.LinkAsColdest(slot);
         _slots.Change(slot).Version = version;
         EndAt(EntryAt(slot), expiresAt);
@@ -183,6 +180,13 @@ public sealed class LruMap : IEntrySlots
         _slots.Change(slot).Earlier = EndOrder.NotQueued;
         _freeSlots.Add(slot);
         return true;
+    }
+
+    /// <summary>Only from here on are the entries counted and found. False: a key came twice, or a slot is neither used nor free.</summary>
+    internal bool TryEndRestore()
+    {
+        var used = SlotCount - _freeSlots.Count;
+        return _byKey.TryBuild(used) && Count == used;
     }
 
     /// <summary>While restoring: whether the slot was neither filled nor listed as free; a free one is marked as not queued.</summary>
@@ -208,7 +212,6 @@ public sealed class LruMap : IEntrySlots
     private void Fill(int slot, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, int hash)
     {
         _slots.Change(slot) = new() { Content = _contents.Add(key, value), Hash = hash, ExpiresAt = Moment.Never, Earlier = EndOrder.NotQueued, Later = HeapPlace.Outside };
-        _byKey.Add(slot);
         Bytes += key.Length + value.Length;
     }
 

@@ -60,6 +60,19 @@ public sealed class StateImageTests
     }
 
     [Fact]
+    public void Keys_with_one_hash_are_loaded_as_two()
+    {
+        var byHash = new Dictionary<int, string>();
+        var key = "k";
+        while (byHash.TryAdd(KeyTable.HashOf(key.Utf8()), key))
+            key = $"key number {byHash.Count} of many";
+        var scene = With(Ann);
+        scene.When(Order.Set(key, "1"), Ann);
+        scene.When(Order.Set(byHash[KeyTable.HashOf(key.Utf8())], "2"), Ann);
+        Assert.Equal(StateDigest.Of(scene.Store), StateDigest.Of(Images.Copy(scene.Store)));
+    }
+
+    [Fact]
     public void The_digest_tells_the_order_of_last_use()
     {
         var (left, right) = (WithTwoKeys(), WithTwoKeys());

@@ -222,20 +222,29 @@ public sealed class LruMapTests
         }
     }
 
-    /// <summary>A second map, filled the way a state image fills it.</summary>
+    /// <summary>A second map, filled the way a state image fills it. With any of its keys twice it is refused.</summary>
     private static LruMap Restored(LruMap map)
+    {
+        foreach (var entry in map.HottestFirst)
+        {
+            var twice = Restoring(map);
+            Assert.True(twice.TryRestore(map.SlotCount, entry.Key, default, entry.Version, entry.ExpiresAt));
+            Assert.False(twice.TryEndRestore());
+        }
+        var copy = Restoring(map);
+        Assert.True(copy.TryEndRestore());
+        return copy;
+    }
+
+    private static LruMap Restoring(LruMap map)
     {
         var copy = NewMap();
         foreach (var entry in map.HottestFirst)
         {
             Assert.True(copy.TryRestore(entry.Slot, entry.Key, entry.Value, entry.Version, entry.ExpiresAt));
             Assert.False(copy.TryRestore(entry.Slot, "other"u8, default, entry.Version, entry.ExpiresAt));
-            Assert.False(copy.TryRestore(1000, entry.Key, default, entry.Version, entry.ExpiresAt));
             Assert.False(copy.TryRestoreFreeSlot(entry.Slot));
         }
-        copy = NewMap();
-        foreach (var entry in map.HottestFirst)
-            Assert.True(copy.TryRestore(entry.Slot, entry.Key, entry.Value, entry.Version, entry.ExpiresAt));
         foreach (var slot in map.FreeSlots)
             Assert.True(copy.TryRestoreFreeSlot(slot));
         return copy;
