@@ -5,7 +5,7 @@ namespace AdvoCache.Core;
 /// <summary>
 /// What a state was when this was made, to be read by another thread while the state goes on. Keys and values are not copied but lent, their slots
 /// are copied by that thread (<see cref="Complete"/>), and the blocks of the image (<see cref="StateImage"/>) that hold entries are only made when they are read.
-/// So the state stands still for a moment, however many entries it has.
+/// So the state stands still only for the rest: sheets, free slots, sessions and locks.
 /// </summary>
 public sealed class StateCopy : IBlockSink, IDisposable
 {
@@ -49,7 +49,7 @@ public sealed class StateCopy : IBlockSink, IDisposable
 
     /// <summary>Copies the slots. To be called once, and soon: until then the state saves each that it changes.</summary>
     /// <param name="awaitCommand">Returns when the command that is being applied, if one is, is over, and this thread sees what it wrote; as taking the applier's lock does.</param>
-    /// <param name="betweenBlocks">Is called every 44 KiB at most.</param>
+    /// <param name="betweenBlocks">Is called behind each block of slots, which has up to 44 KiB.</param>
     public void Complete(Action awaitCommand, Action? betweenBlocks = null)
     {
         foreach (var part in _parts)

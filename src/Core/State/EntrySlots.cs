@@ -5,7 +5,7 @@ namespace AdvoCache.Core;
 /// <summary>The slots of a sheet. Invariant: each is written to through <see cref="Change"/> alone, so that the copies under way hear of it first.</summary>
 internal sealed class EntrySlots : SlotBlocks<EntrySlot>
 {
-    /// <summary>None, nearly always.</summary>
+    /// <summary>Null for none. One that is through goes at the next change or copy.</summary>
     private List<SlotsCopy>? _copies;
 
     internal new ref readonly EntrySlot this[int slot] => ref base[slot];

@@ -12,7 +12,7 @@ namespace AdvoCache.Core;
 /// <param name="into">Takes no other blocks during <see cref="Copy"/>.</param>
 internal sealed class SlotsCopy(ReadOnlyMemory<EntrySlot>[] live, int count, IBlockStore into)
 {
-    /// <summary>The slots before this one need not be saved. All that both threads use at the same time, beside the slots.</summary>
+    /// <summary>The slots before this one need not be saved.</summary>
     private volatile int _copied;
     private UndoLog? _undo;
     private int _firstBlock;
@@ -33,7 +33,7 @@ internal sealed class SlotsCopy(ReadOnlyMemory<EntrySlot>[] live, int count, IBl
     internal void Save(int slot, in EntrySlot before)
     {
         if (slot >= _copied && slot < count)
-            (_undo ??= new(count)).AddFirst(slot, before);
+            (_undo ??= new(count)).AddOnce(slot, before);
     }
 
     /// <summary>What changes meanwhile may be copied torn.</summary>
@@ -57,7 +57,11 @@ internal sealed class SlotsCopy(ReadOnlyMemory<EntrySlot>[] live, int count, IBl
     }
 
     /// <summary>Has the applier save no more.</summary>
-    internal void Abandon() => _copied = count;
+    internal void Abandon()
+    {
+        _copied = count;
+        _undo = null;
+    }
 
     /// <summary>What slots were before their first change.</summary>
     private sealed class UndoLog(int slots)
@@ -65,7 +69,7 @@ internal sealed class SlotsCopy(ReadOnlyMemory<EntrySlot>[] live, int count, IBl
         private readonly BitArray _has = new(slots);
         private readonly SlotBlocks<(int Slot, EntrySlot Before)> _records = new();
 
-        internal void AddFirst(int slot, in EntrySlot before)
+        internal void AddOnce(int slot, in EntrySlot before)
         {
             if (_has[slot])
                 return;

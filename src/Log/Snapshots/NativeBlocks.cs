@@ -53,6 +53,8 @@ internal sealed unsafe partial class NativeBlocks : IBlockStore
     public void Dispose()
     {
         _blocks.Clear();
+        // A sheet refers to this until it changes next.
+        _blocks.TrimExcess();
         foreach (var chunk in _chunks)
             NativeMemory.AlignedFree((void*)chunk);
         _chunks.Clear();

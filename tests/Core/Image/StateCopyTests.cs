@@ -112,21 +112,23 @@ public sealed class StateCopyTests
     }
 
     [Fact]
-    public void The_slots_are_copied_by_the_reader_who_then_awaits_the_applier()
+    public void The_slots_are_copied_by_the_reader_who_awaits_the_applier_before_it_undoes_changes()
     {
-        var blocks = new Blocks();
-        using var copy = new StateCopy(Large().Store, blocks);
-        Assert.InRange(blocks.Bytes, 1, 2000);
+        var (scene, blocks) = (Large(), new Blocks());
+        using var copy = new StateCopy(scene.Store, blocks);
+        Assert.InRange(blocks.Bytes.Length, 1, 2000);
         Assert.Throws<InvalidOperationException>(() => copy.TryReadNext(out _));
-        var awaitedAt = 0;
-        copy.Complete(awaitCommand: () => awaitedAt = blocks.Bytes);
-        Assert.Equal(blocks.Bytes, awaitedAt);
+        SetAll(scene);
+        byte[] whenAwaited = [];
+        copy.Complete(awaitCommand: () => whenAwaited = blocks.Bytes);
+        Assert.Equal(blocks.Bytes.Length, whenAwaited.Length);
+        Assert.NotEqual(blocks.Bytes, whenAwaited);
     }
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void The_state_lets_go_of_a_copy_that_was_read_or_given_up(bool isRead)
+    public void A_sheet_that_changes_lets_go_of_a_copy_that_was_read_or_given_up(bool isRead)
     {
         var scene = Large();
         var blocks = Copy();
@@ -179,7 +181,7 @@ public sealed class StateCopyTests
     {
         private readonly List<byte[]> _blocks = [];
 
-        internal int Bytes => _blocks.Sum(static block => block.Length);
+        internal byte[] Bytes => [.. _blocks.SelectMany(static block => block)];
 
         public Span<byte> this[int number] => _blocks[number];
 

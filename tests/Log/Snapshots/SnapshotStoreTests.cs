@@ -213,7 +213,8 @@ public sealed class SnapshotStoreTests : IDisposable
         var digest = StateDigest.Of(state);
         var snapshots = Open();
         snapshots.Take(state, 10, 3);
-        Scripts.Draw(2, 100, state);
+        using (snapshots.Gate.EnterScope())
+            Scripts.Draw(2, 100, state);
         await snapshots.Idle;
         Assert.Equal(digest, StateDigest.Of(Open().LoadNewest()!.Store)); // just taken
     }
