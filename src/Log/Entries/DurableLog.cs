@@ -542,7 +542,7 @@ internal sealed class DurableLog : IAsyncDisposable
             }
             _entries.Spares.Replace(keepsSpares ? covered : []);
             if (!keepsSpares)
-                covered.ForEach(static segment => segment.DeleteUnread());
+                covered.ForEach(static segment => segment.Delete());
             _applier.DeleteSnapshotsBefore(snapshot.Index);
         }
         catch (Exception failed)

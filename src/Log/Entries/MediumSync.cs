@@ -175,7 +175,7 @@ internal sealed class MediumSync
         }
         catch (ObjectDisposedException)
         {
-            // A snapshot took the place of what the file held.
+            // What the file held was cut off, or a snapshot took its place.
         }
     }
 

@@ -123,10 +123,11 @@ internal sealed class Segment
         Length = length;
     }
 
-    /// <summary>Takes the file away. Who still reads it may go on; the handle, and with it the room, goes when the collector finds nobody.</summary>
+    /// <summary>Takes the file away, and its room at once: nobody reads it any more.</summary>
     internal void Delete()
     {
         File.Delete(_path);
+        Handle.Dispose();
         Medium.SyncDirectory(Path.GetDirectoryName(_path) ?? ".");
     }
 
@@ -137,12 +138,5 @@ internal sealed class Segment
         File.Move(_path, _path + suffix, overwrite: true);
         Medium.SyncDirectory(Path.GetDirectoryName(_path) ?? ".");
         return _path + suffix;
-    }
-
-    /// <summary>Takes the file away, and its room at once: nobody reads it any more.</summary>
-    internal void DeleteUnread()
-    {
-        Delete();
-        Handle.Dispose();
     }
 }

@@ -32,7 +32,7 @@ internal sealed class SegmentScan(string directory, long snapshotIndex, List<Seg
         }
         // From the end, so that a crash in between leaves no gap behind the snapshot.
         for (var i = _unneeded.Count - 1; i >= 0; i--)
-            _unneeded[i].DeleteUnread();
+            _unneeded[i].Delete();
         if (_end > 0)
             segments[^1].Cut(_end);
         return _committed;

@@ -79,6 +79,7 @@ public sealed class SegmentedLogPropertyTests
 
         internal void Step(Random random)
         {
+            var before = _log.Segments.ToArray();
             switch (random.Next(20))
             {
                 case < 12:
@@ -110,6 +111,8 @@ public sealed class SegmentedLogPropertyTests
                     break;
             }
             Compare();
+            // A file that is open keeps its room.
+            Assert.All(before.Except(_log.Segments), static gone => Assert.True(gone.Handle.IsClosed));
         }
 
         private void Append(Random random)
