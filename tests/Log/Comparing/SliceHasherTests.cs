@@ -42,6 +42,18 @@ public sealed class SliceHasherTests : IDisposable
     }
 
     [Fact]
+    public async Task The_command_that_is_being_applied_is_waited_for()
+    {
+        using (_gate.EnterScope())
+        {
+            _hasher.Begin(7, Slice());
+            Assert.True(SpinWait.SpinUntil(() => _gate.IsOverdue, Eventually.DefaultTimeout));
+        }
+        await FinishAsync();
+        Assert.Single(_reported);
+    }
+
+    [Fact]
     public async Task A_node_that_is_behind_leaves_comparisons_out_until_it_has_caught_up()
     {
         for (var entry = 1; entry <= 4; entry++)

@@ -212,9 +212,12 @@ public sealed class SnapshotStoreTests : IDisposable
         var state = State(1);
         var digest = StateDigest.Of(state);
         var snapshots = Open();
-        snapshots.Take(state, 10, 3);
         using (snapshots.Gate.EnterScope())
+        {
+            snapshots.Take(state, 10, 3);
             Scripts.Draw(2, 100, state);
+            Assert.True(SpinWait.SpinUntil(() => snapshots.Gate.IsOverdue, Eventually.DefaultTimeout), "The writer did not wait for the applier.");
+        }
         await snapshots.Idle;
         Assert.Equal(digest, StateDigest.Of(Open().LoadNewest()!.Store)); // just taken
     }
