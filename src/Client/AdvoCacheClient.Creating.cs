@@ -64,7 +64,11 @@ public sealed partial class AdvoCacheClient
     {
         while (true)
         {
-            var mine = new Creation(creation => CreateUnderLockAsync(creation, key, factory, type, options, token)) { Patience = AdvoCacheClientOptions.Bounded(options.WaitForOthers) };
+            var mine = new Creation(creation => CreateUnderLockAsync(creation, key, factory, type, options, token))
+            {
+                Patience = AdvoCacheClientOptions.Bounded(options.WaitForOthers),
+                Token = token,
+            };
             var creating = _creating.GetOrAdd(key, mine);
             if (creating == mine)
                 return await CreateFirstAsync<T>(key, mine, token).ConfigureAwait(false);
@@ -74,7 +78,7 @@ public sealed partial class AdvoCacheClient
                 if (!await ComesInTimeAsync(key, creating, mine.Patience, token).ConfigureAwait(false))
                     return await MakeAsync(key, replaced: 0, factory, type, options, held: null, token).ConfigureAwait(false);
             }
-            catch (OperationCanceledException) when (!token.IsCancellationRequested)
+            catch (OperationCanceledException) when (creating.Token.IsCancellationRequested && !token.IsCancellationRequested)
             {
                 // The other caller was cancelled: that is its own affair.
             }
@@ -105,31 +109,30 @@ public sealed partial class AdvoCacheClient
     /// <summary>Waits for another caller of this process, or anybody's value. False: it takes longer than this one is ready to wait.</summary>
     private async Task<bool> ComesInTimeAsync(string key, Creation other, TimeSpan limit, CancellationToken token)
     {
-        using var value = _watch.WaitFor(key);
+        using var value = _cache.WaitFor(key);
         var waiting = Task.WhenAny(other.Making, value.Appears);
         // Its factory has the whole time. Otherwise all who came together would give up just when it begins.
         if (other.Patience <= limit)
             await Task.WhenAny(waiting, other.Turn).WaitAsync(token).ConfigureAwait(false);
         try
         {
-            var first = await waiting.WaitAsync(limit, _options.Time, token).ConfigureAwait(false);
-            await first.ConfigureAwait(false);
-            return true;
+            await waiting.WaitAsync(limit, _options.Time, token).ConfigureAwait(false);
         }
-        catch (TimeoutException) when (!waiting.IsCompleted)
+        catch (TimeoutException)
         {
             return false;
         }
+        await waiting.Unwrap().ConfigureAwait(false);
+        return true;
     }
 
     private async Task<T?> CreateUnderLockAsync<T>(
         Creation creation, string key, Func<CancellationToken, Task<T>> factory, JsonTypeInfo<T> type, CreateOptions options, CancellationToken token)
     {
         using var activity = ClientMetrics.Activities.StartActivity("create", ActivityKind.Client);
-        using var watched = _watch.WaitFor(key);
-        var isThere = TryGet(key, type, out var early);
-        creation.AppearsWith(isThere ? Task.CompletedTask : watched.Appears);
-        if (isThere)
+        using var watched = _cache.WaitFor(key);
+        creation.AppearsWith(watched.Appears);
+        if (TryGet(key, type, out var early))
             return early;
         var held = await LockUnlessAsync(watched.Appears, key, options, token).ConfigureAwait(false);
         creation.TakeTurn();
@@ -151,7 +154,7 @@ public sealed partial class AdvoCacheClient
         // A factory that another's value has overtaken may hang for good: who misses the key next time is not to wait for it.
         async Task<T> MakeOrStepAsideAsync(CancellationToken ending)
         {
-            using var another = _watch.WaitFor(key);
+            using var another = _cache.WaitFor(key);
             var making = factory(ending);
             if (await Task.WhenAny(making, another.Appears).ConfigureAwait(false) != making)
             {
@@ -171,7 +174,7 @@ public sealed partial class AdvoCacheClient
         using var late = new CancellationTokenSource(patience, _options.Time);
         using var needless = CancellationTokenSource.CreateLinkedTokenSource(token, late.Token);
         var locking = LockAsync(CreatingLock + key, new() { TimeToLive = options.LockTimeToLive, Wait = options.WaitForOthers }, needless.Token);
-        if (await Task.WhenAny(locking, appears).ConfigureAwait(false) == appears && Has(key))
+        if (await Task.WhenAny(locking, appears).ConfigureAwait(false) == appears && _cache.View.ContainsKey(key))
             await needless.CancelAsync().ConfigureAwait(false);
         try
         {

@@ -1,4 +1,3 @@
-using AdvoCache.Client.Creating;
 using AdvoCache.Client.NearCaching;
 using AdvoCache.Client.Sessions;
 using AdvoCache.Client.Wire;
@@ -23,7 +22,6 @@ public sealed partial class AdvoCacheClient : IAsyncDisposable, IDisposable
     private readonly SheetSession _session;
     private readonly ClientMetrics _metrics;
     private readonly TouchedKeys _touched = new();
-    private readonly KeyWatch _watch = new();
     private readonly Notifier<KeyChange> _changes;
     private readonly Notifier<ConnectionState> _states;
     private readonly Serializer _serializer;
@@ -45,11 +43,7 @@ public sealed partial class AdvoCacheClient : IAsyncDisposable, IDisposable
         _changes = new(_logger);
         _states = new(_logger);
         _session = new(options, _cache, _requests, _metrics, _logger) { StateChanged = state => _states.Tell(this, state) };
-        _cache.Changed = (key, entry) =>
-        {
-            _watch.Changed(key, entry);
-            _changes.Tell(this, new(key, entry?.Json, entry?.IsNull ?? false));
-        };
+        _cache.Changed = (key, entry) => _changes.Tell(this, new(key, entry?.Json, entry?.IsNull ?? false));
     }
 
     /// <summary>

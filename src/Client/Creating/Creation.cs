@@ -17,7 +17,10 @@ internal sealed class Creation
     /// <summary>Completes when that wait is over.</summary>
     internal Task Turn => _turn.Task;
 
-    /// <summary>The local copy has had the key meanwhile. Who misses it after that comes behind its deletion, and must not take what was made.</summary>
+    /// <summary>Of the caller that makes it. Unless this is cancelled, a cancellation is a failure of the factory like any other.</summary>
+    internal CancellationToken Token { get; init; }
+
+    /// <summary>The key has had a value meanwhile. Who misses it after that comes behind its deletion, and must not take what was made.</summary>
     internal bool HasAppeared => _appears is { IsCompleted: true };
 
     internal void TakeTurn() => _turn.SetResult();

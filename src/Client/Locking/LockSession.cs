@@ -14,6 +14,7 @@ namespace AdvoCache.Client.Locking;
 internal sealed class LockSession : IAsyncDisposable
 {
     private static readonly TimeSpan UnlockTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(50);
 
     /// <summary>A lock that came within this part of its time is taken to have been given when it was asked for.</summary>
     private const int FreshPart = 6;
@@ -135,9 +136,7 @@ internal sealed class LockSession : IAsyncDisposable
     {
         while (!_ending.IsCancellationRequested)
         {
-            // Who was refused late has less left than a third.
-            var pause = Math.Clamp(Left.Ticks, 0, _lasts.Ticks / 3);
-            await Task.Delay(TimeSpan.FromTicks(pause), _options.Time, _ending.Token).ConfigureAwait(false);
+            await Task.Delay(PauseBeforeRenewal(), _options.Time, _ending.Token).ConfigureAwait(false);
             var asked = _options.Time.GetTimestamp();
             var left = Left;
             try
@@ -162,10 +161,17 @@ internal sealed class LockSession : IAsyncDisposable
         }
     }
 
+    /// <summary>A third of the lock's time. After a refusal or a late answer, half of what is left: the other half is for the renewal.</summary>
+    private TimeSpan PauseBeforeRenewal()
+    {
+        var left = Math.Max(Left.Ticks, 0);
+        return TimeSpan.FromTicks(Math.Clamp(left / 2, Math.Min(left, ShortestPause.Ticks), _lasts.Ticks / 3));
+    }
+
     private async Task<LockReply> AskAsync(ReadOnlyMemory<byte> request, TimeSpan limit, CancellationToken token)
     {
-        await _socket.SendAsync(request, token).ConfigureAwait(false);
         using var late = new CancellationTokenSource(limit, _options.Time);
+        await _socket.SendAsync(request, token).ConfigureAwait(false);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(token, late.Token);
         try
         {

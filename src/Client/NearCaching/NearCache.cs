@@ -12,6 +12,7 @@ internal sealed class NearCache
 {
     private readonly ConcurrentDictionary<string, CachedEntry> _view = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Covered> _covered = new(StringComparer.Ordinal);
+    private readonly KeyWatch _watch = new();
     private readonly Lock _gate = new();
 
     /// <summary>Only during <see cref="Replace"/>.</summary>
@@ -23,6 +24,15 @@ internal sealed class NearCache
     internal int Count => _view.Count;
 
     internal ConcurrentDictionary<string, CachedEntry> View => _view;
+
+    /// <summary>Waits for a value of the key: one that it has already, or gets, be it under an own write that hides it.</summary>
+    internal KeyWatch.Waiter WaitFor(string key)
+    {
+        var waiter = _watch.WaitFor(key);
+        if (_view.ContainsKey(key))
+            _watch.Appeared(key);
+        return waiter;
+    }
 
     /// <summary>Shows an own write that is on its way.</summary>
     internal void Begin(LocalWrite write)
@@ -108,7 +118,7 @@ internal sealed class NearCache
             {
                 _untold = null;
                 foreach (var (key, entry) in untold)
-                    Changed(key, entry);
+                    Tell(key, entry);
             }
         }
     }
@@ -120,9 +130,9 @@ internal sealed class NearCache
         {
             var json = data[extent];
             present.Add(key);
-            if (!_covered.ContainsKey(key) && _view.TryGetValue(key, out var known) && known.Json.AsSpan().SequenceEqual(json))
-                continue;
-            Commit(key, new(json.ToArray()));
+            var known = _covered.TryGetValue(key, out var covered) ? covered.Committed : _view.GetValueOrDefault(key);
+            if (known is null || !known.Json.AsSpan().SequenceEqual(json))
+                Commit(key, new(json.ToArray()));
         }
         CommitDeletion(key => !present.Contains(key));
     }
@@ -137,10 +147,14 @@ internal sealed class NearCache
 
     private void Commit(string key, CachedEntry? entry)
     {
-        if (_covered.TryGetValue(key, out var covered))
-            covered.Committed = entry;
-        else
+        if (!_covered.TryGetValue(key, out var covered))
+        {
             Show(key, entry);
+            return;
+        }
+        covered.Committed = entry;
+        if (entry is not null)
+            _watch.Appeared(key);
     }
 
     private void CommitDeletion(Predicate<string> covers)
@@ -183,9 +197,16 @@ internal sealed class NearCache
         else
             _view[key] = entry;
         if (_untold is null)
-            Changed(key, entry);
+            Tell(key, entry);
         else
             _untold.Add((key, entry));
+    }
+
+    private void Tell(string key, CachedEntry? entry)
+    {
+        if (entry is not null)
+            _watch.Appeared(key);
+        Changed(key, entry);
     }
 
     /// <summary>A key with own writes on their way: what it has without them, and how many they are.</summary>

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using AdvoCache.Client;
 using AdvoCache.Tests.Support;
 using Microsoft.Extensions.Time.Testing;
@@ -78,6 +77,49 @@ public sealed class GetOrCreateTests(SingleNodeFixture fixture) : ClientTest, IC
         }
     }
 
+    /// <summary>Mostly the local copy never shows that value: the delete lies over it.</summary>
+    [Fact]
+    public async Task What_was_deleted_while_it_was_on_its_way_is_not_given_out_afterwards()
+    {
+        await using var client = await Connect(fixture.Node, NewSheet());
+        foreach (var key in Enumerable.Range(0, 20).Select(static number => $"k{number}"))
+        {
+            var factory = new HeldFactory();
+            var making = client.GetOrCreateAsync(key, factory.MakeAsync);
+            await factory.Begun;
+            await Task.Run(() =>
+            {
+                factory.End.SetResult("old");
+                return client.DeleteAsync(key);
+            });
+
+            var value = await client.GetOrCreateAsync(key, static _ => Task.FromResult("new"));
+
+            Assert.Equal($"\"{value}\"", Text(await client.FetchAsync(key)));
+            await making;
+        }
+    }
+
+    /// <summary>It would be given some day, and renewed for nobody.</summary>
+    [Fact]
+    public async Task A_caller_that_fails_for_want_of_a_connection_stops_asking_for_the_lock()
+    {
+        await using var node = await RelayedNode.StartAsync();
+        await using var client = await AdvoCacheClient.ConnectAsync(OptionsFor([], NewSheet()) with { Nodes = [node.Relayed], DisconnectedReads = DisconnectedReads.Fail });
+        await using var others = await client.LockAsync("\0create:k");
+        using var requests = new LockRequests();
+        var waiting = client.GetOrCreateAsync("k", static _ => Task.FromResult("made"));
+        node.Relay.Cut();
+        await Eventually.Until("the client knows", () => client.State != ConnectionState.Connected);
+
+        var setting = client.SetAsync("k", "set");
+
+        await Assert.ThrowsAsync<AdvoCacheException>(() => waiting);
+        Assert.True(Assert.Single(requests.Begun).IsStopped);
+        node.Relay.Mend();
+        await setting;
+    }
+
     /// <summary>Each question is a connection of its own.</summary>
     [Fact]
     public async Task While_another_makes_a_stale_value_anew_its_lock_is_asked_for_once_a_second()
@@ -87,21 +129,12 @@ public sealed class GetOrCreateTests(SingleNodeFixture fixture) : ClientTest, IC
         await client.SetAsync("k", "stale");
         var others = await client.LockAsync("\0create:k");
         Assert.NotNull(others);
-        var asked = 0;
-        using var test = new Activity("test");
-        using var listener = new ActivityListener
-        {
-            ShouldListenTo = static source => source.Name == "AdvoCache.Client",
-            Sample = (ref _) => Activity.Current == test ? ActivitySamplingResult.AllData : ActivitySamplingResult.None,
-            ActivityStarted = started => Interlocked.Add(ref asked, started.Parent == test && started.OperationName == "lock" ? 1 : 0),
-        };
-        ActivitySource.AddActivityListener(listener);
-        test.Start();
+        using var requests = new LockRequests();
 
         for (var read = 0; read < 300; read++)
             await Task.WhenAll(Read(), client.SetAsync("beside", read));
 
-        Assert.Equal(1, asked);
+        Assert.Single(requests.Begun);
         await others.DisposeAsync();
         await Eventually.Until("it is made anew", async () =>
         {
@@ -149,8 +182,12 @@ public sealed class GetOrCreateTests(SingleNodeFixture fixture) : ClientTest, IC
         Assert.Equal("ok", await client.GetOrCreateAsync("k", static _ => Task.FromResult<string?>("ok")));
     }
 
-    [Fact]
-    public async Task Who_waits_for_a_factory_that_fails_hears_of_it()
+    /// <summary>The last is how an <see cref="HttpClient"/> times out.</summary>
+    [Theory]
+    [InlineData(typeof(InvalidDataException))]
+    [InlineData(typeof(TimeoutException))]
+    [InlineData(typeof(TaskCanceledException))]
+    public async Task Who_waits_for_a_factory_that_fails_hears_of_it(Type failure)
     {
         await using var client = await Connect(fixture.Node, NewSheet());
         var gate = new TaskCompletionSource();
@@ -160,13 +197,29 @@ public sealed class GetOrCreateTests(SingleNodeFixture fixture) : ClientTest, IC
         {
             Interlocked.Increment(ref made);
             await gate.Task;
-            throw new InvalidDataException();
+            throw Assert.IsAssignableFrom<Exception>(Activator.CreateInstance(failure));
         })).ToArray();
         gate.SetResult();
 
         foreach (var caller in callers)
-            await Assert.ThrowsAsync<InvalidDataException>(() => caller);
+            await Assert.ThrowsAsync(failure, () => caller);
         Assert.Equal(1, made);
+    }
+
+    [Fact]
+    public async Task Who_waits_for_a_caller_that_is_cancelled_makes_the_value_himself()
+    {
+        await using var client = await Connect(fixture.Node, NewSheet());
+        using var ending = new CancellationTokenSource();
+        var factory = new HeldFactory();
+        var cancelled = client.GetOrCreateAsync("k", factory.MakeAsync, token: ending.Token);
+        await factory.Begun;
+        var waiting = client.GetOrCreateAsync("k", static _ => Task.FromResult("mine"));
+
+        await ending.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => cancelled);
+        Assert.Equal("mine", await waiting);
     }
 
     /// <summary>The factory may have read the database before that.</summary>
@@ -262,19 +315,15 @@ public sealed class GetOrCreateTests(SingleNodeFixture fixture) : ClientTest, IC
     public async Task A_factory_that_hangs_keeps_nobody_waiting_for_longer_than_he_wants()
     {
         await using var client = await Connect(fixture.Node, NewSheet());
-        var (begun, end) = (new TaskCompletionSource(), new TaskCompletionSource<string>());
-        var hanging = client.GetOrCreateAsync("k", _ =>
-        {
-            begun.SetResult();
-            return end.Task;
-        });
-        await begun.Task;
+        var factory = new HeldFactory();
+        var hanging = client.GetOrCreateAsync("k", factory.MakeAsync);
+        await factory.Begun;
         var patient = client.GetOrCreateAsync<string>("k", static _ => throw new InvalidOperationException("It is there."));
 
         Assert.Equal("mine", await client.GetOrCreateAsync("k", static _ => Task.FromResult("mine"), new() { WaitForOthers = TimeSpan.FromMilliseconds(200) }));
         Assert.Equal("mine", await patient);
 
-        end.SetResult("late");
+        factory.End.SetResult("late");
         Assert.Equal("mine", await hanging);
     }
 
@@ -282,13 +331,9 @@ public sealed class GetOrCreateTests(SingleNodeFixture fixture) : ClientTest, IC
     public async Task A_factory_that_hangs_is_not_waited_for_again_once_another_has_made_the_value()
     {
         await using var client = await Connect(fixture.Node, NewSheet());
-        var (begun, end) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), new TaskCompletionSource<string>());
-        var hanging = client.GetOrCreateAsync("k", _ =>
-        {
-            begun.SetResult();
-            return end.Task;
-        });
-        await begun.Task;
+        var factory = new HeldFactory();
+        var hanging = client.GetOrCreateAsync("k", factory.MakeAsync);
+        await factory.Begun;
         await client.GetOrCreateAsync("k", static _ => Task.FromResult("first"), new() { WaitForOthers = TimeSpan.Zero });
         await Eventually.Until("the lock is free", async () => (await client.LocksAsync()).Count == 0);
         await client.DeleteAsync("k");
@@ -296,7 +341,7 @@ public sealed class GetOrCreateTests(SingleNodeFixture fixture) : ClientTest, IC
         Assert.Equal("second", await client.GetOrCreateAsync("k", static _ => Task.FromResult("second")).WaitAsync(TimeSpan.FromSeconds(10)));
 
         await client.DeleteAsync("k");
-        end.SetResult("late");
+        factory.End.SetResult("late");
         Assert.Equal("late", await hanging);
         Assert.Null(await client.FetchAsync("k"));
     }
@@ -362,6 +407,22 @@ public sealed class GetOrCreateTests(SingleNodeFixture fixture) : ClientTest, IC
         {
             await gate.Task;
             return ++made;
+        }
+    }
+
+    /// <summary>A factory that ends when the test says so.</summary>
+    private sealed class HeldFactory
+    {
+        private readonly TaskCompletionSource _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        internal Task Begun => _begun.Task;
+
+        internal TaskCompletionSource<string> End { get; } = new();
+
+        internal Task<string> MakeAsync(CancellationToken token)
+        {
+            _begun.SetResult();
+            return End.Task.WaitAsync(token);
         }
     }
 }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.WebSockets;
 using System.Text;
 using System.Text.Json;
+using System.Threading.Channels;
 using AdvoCache.Client;
 using AdvoCache.Tests.Support;
 using Microsoft.Extensions.Time.Testing;
@@ -11,10 +12,12 @@ namespace AdvoCache.Tests.Client.Cluster;
 /// <summary>A lock at a node that cannot renew it, such as one whose volume is full.</summary>
 public sealed class LockRenewalTests : IAsyncDisposable
 {
+    private const string Granted = """{"success":true,"token":1}""";
+    private const string Refused = """{"success":false,"error":"unavailable: the volume of this node's log is full","code":"unavailable"}""";
+
     private readonly HttpListener _node = new();
     private readonly Uri _address;
-    private readonly TaskCompletionSource _renewing = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly TaskCompletionSource _refusal = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Channel<TaskCompletionSource<string>> _renewals = Channel.CreateUnbounded<TaskCompletionSource<string>>();
     private readonly Task _serving;
 
     public LockRenewalTests()
@@ -30,17 +33,10 @@ public sealed class LockRenewalTests : IAsyncDisposable
     public async Task A_lock_whose_renewal_is_refused_late_is_lost_when_its_time_is_over()
     {
         var time = new WatchedTime();
-        await using var client = await AdvoCacheClient.ConnectAsync(new() { Nodes = [_address], Sheet = "s", Password = "p", LocalCopy = false, Time = time });
-        await using var held = await client.LockAsync("job", new() { TimeToLive = TimeSpan.FromSeconds(21) });
-        Assert.NotNull(held);
-        await Eventually.Until("the renewal is planned", () => time.HasTimer(TimeSpan.FromSeconds(7)));
+        await using var client = await ConnectAsync(time);
+        await using var held = await LockAsync(client, time);
 
-        time.Advance(TimeSpan.FromSeconds(7));
-        await _renewing.Task.WaitAsync(Eventually.DefaultTimeout);
-        time.Advance(TimeSpan.FromSeconds(12));
-        var timers = time.Timers;
-        _refusal.SetResult();
-        await Eventually.Until("it is to be tried again", () => time.Timers > timers);
+        await AnswerRenewalAsync(time, dueSeconds: 7, tookSeconds: 12, Refused);
         Assert.True(held.IsHeld);
 
         time.Advance(TimeSpan.FromSeconds(2));
@@ -48,22 +44,58 @@ public sealed class LockRenewalTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_lock_whose_renewal_is_refused_twice_is_renewed_before_its_time_is_over()
+    {
+        var time = new WatchedTime();
+        await using var client = await ConnectAsync(time);
+        await using var held = await LockAsync(client, time);
+        await AnswerRenewalAsync(time, dueSeconds: 7, tookSeconds: 0, Refused);
+        await AnswerRenewalAsync(time, dueSeconds: 7, tookSeconds: 3, Refused);
+
+        await AnswerRenewalAsync(time, dueSeconds: 2, tookSeconds: 0, Granted);
+        time.Advance(TimeSpan.FromSeconds(3));
+
+        Assert.True(held.IsHeld);
+    }
+
+    [Fact]
     public async Task A_lock_is_not_held_beyond_its_time_although_no_thread_was_free_to_notice()
     {
         var time = new WatchedTime();
-        await using var client = await AdvoCacheClient.ConnectAsync(new() { Nodes = [_address], Sheet = "s", Password = "p", LocalCopy = false, Time = time });
-        await using var held = await client.LockAsync("job", new() { TimeToLive = TimeSpan.FromSeconds(21) });
-        await Eventually.Until("the renewal is planned", () => time.HasTimer(TimeSpan.FromSeconds(7)));
+        await using var client = await ConnectAsync(time);
+        await using var held = await LockAsync(client, time);
 
         time.Unnoticed = TimeSpan.FromSeconds(21);
 
-        Assert.False(held?.IsHeld);
+        Assert.False(held.IsHeld);
     }
 
     public async ValueTask DisposeAsync()
     {
         _node.Close();
         await _serving;
+    }
+
+    /// <summary>For 21 seconds.</summary>
+    private static async Task<HeldLock> LockAsync(AdvoCacheClient client, WatchedTime time)
+    {
+        var held = await client.LockAsync("job", new() { TimeToLive = TimeSpan.FromSeconds(21) });
+        Assert.NotNull(held);
+        await Eventually.Until("the renewal is planned", () => time.HasTimer(TimeSpan.FromSeconds(7)));
+        return held;
+    }
+
+    private Task<AdvoCacheClient> ConnectAsync(WatchedTime time)
+        => AdvoCacheClient.ConnectAsync(new() { Nodes = [_address], Sheet = "s", Password = "p", LocalCopy = false, Time = time });
+
+    private async Task AnswerRenewalAsync(WatchedTime time, int dueSeconds, int tookSeconds, string answer)
+    {
+        time.Advance(TimeSpan.FromSeconds(dueSeconds));
+        var renewal = await _renewals.Reader.ReadAsync().AsTask().WaitAsync(Eventually.DefaultTimeout);
+        time.Advance(TimeSpan.FromSeconds(tookSeconds));
+        var timers = time.Timers;
+        renewal.SetResult(answer);
+        await Eventually.Until("the next is planned", () => time.Timers > timers);
     }
 
     private async Task ServeAsync()
@@ -93,10 +125,10 @@ public sealed class LockRenewalTests : IAsyncDisposable
     private async Task<string> ReplyTo(JsonElement request)
     {
         if (!request.Has("if_token"))
-            return """{"success":true,"token":1}""";
-        _renewing.TrySetResult();
-        await _refusal.Task;
-        return """{"success":false,"error":"unavailable: the volume of this node's log is full","code":"unavailable"}""";
+            return Granted;
+        var answer = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        await _renewals.Writer.WriteAsync(answer);
+        return await answer.Task;
     }
 
     /// <summary>Time that stands still, and tells what is planned.</summary>

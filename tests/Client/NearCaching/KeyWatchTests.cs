@@ -1,4 +1,4 @@
-using AdvoCache.Client.Creating;
+using AdvoCache.Client.NearCaching;
 
 namespace AdvoCache.Tests.Client.NearCaching;
 
@@ -12,9 +12,9 @@ public sealed class KeyWatchTests
         using (var gone = watch.WaitFor("k"))
         {
             gone.Dispose();
-            watch.Changed("k", null);
+            watch.Appeared("other");
             Assert.False(one.Appears.IsCompleted);
-            watch.Changed("k", new("1"u8.ToArray()));
+            watch.Appeared("k");
             Assert.True(one.Appears.IsCompleted);
         }
         using (watch.WaitFor("k"))

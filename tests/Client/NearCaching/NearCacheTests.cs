@@ -26,6 +26,41 @@ public class NearCacheTests
         Assert.Equal(["k=1"], _told);
     }
 
+    [Fact]
+    public void Who_waits_for_a_value_that_has_just_come_does_not_wait()
+    {
+        _cache.Take("k", "1"u8);
+        using var waiter = _cache.WaitFor("k");
+        Assert.True(waiter.Appears.IsCompleted);
+    }
+
+    [Fact]
+    public void Who_waits_for_a_value_hears_of_one_under_an_own_delete()
+    {
+        using var waiter = _cache.WaitFor("k");
+        Begin(LocalWrite.Delete("k"));
+        Hear("""{"type":"invalidate","key":"k","index":5}""");
+        Assert.False(waiter.Appears.IsCompleted);
+
+        _cache.Take("k", "1"u8);
+
+        Assert.True(waiter.Appears.IsCompleted);
+    }
+
+    /// <summary>The adapters know values by their bytes' identity.</summary>
+    [Fact]
+    public void A_whole_sheet_leaves_an_equal_value_under_an_own_write_the_same()
+    {
+        _cache.Take("k", "1"u8);
+        var before = _cache.View["k"];
+        var mine = Begin(LocalWrite.Delete("k"));
+
+        _cache.Replace("""{"k":1}"""u8);
+        _cache.End(mine, tookEffect: false);
+
+        Assert.Same(before, _cache.View["k"]);
+    }
+
     /// <summary>Who hears of one change may rely on those before it in the log, and a whole sheet comes in no order.</summary>
     [Fact]
     public void A_whole_sheet_is_in_place_before_any_of_its_changes_is_told()

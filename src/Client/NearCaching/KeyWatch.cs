@@ -1,6 +1,4 @@
-using AdvoCache.Client.NearCaching;
-
-namespace AdvoCache.Client.Creating;
+namespace AdvoCache.Client.NearCaching;
 
 /// <summary>Lets callers wait until the local copy has a key.</summary>
 internal sealed class KeyWatch
@@ -30,10 +28,8 @@ internal sealed class KeyWatch
         }
     }
 
-    internal void Changed(string key, CachedEntry? entry)
+    internal void Appeared(string key)
     {
-        if (entry is null)
-            return;
         lock (_gate)
         {
             if (_awaited.Remove(key, out var appearance))
