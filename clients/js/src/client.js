@@ -48,7 +48,7 @@ export class AdvoCache extends LocalReads {
     post = writes.posted((write) => this.#post(write));
 
     constructor(options) {
-        const cache = new NearCache((key, entry) => this.#changed(key, entry));
+        const cache = new NearCache((key, entry) => this.#changed(key, entry), (key) => this.#creations.appeared(key));
         const touched = new TouchedKeys();
         const metrics = new Metrics();
         super(cache, touched, metrics, () => this.#refuseUnlessReadable());
@@ -260,8 +260,6 @@ export class AdvoCache extends LocalReads {
     }
 
     #changed(key, entry) {
-        if (entry)
-            this.#creations.appeared(key);
         if (this.#notifier.hasListeners('change'))
             this.#notifier.tell('change', keyChange(key, entry));
     }

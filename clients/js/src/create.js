@@ -40,7 +40,7 @@ export class Creations {
         this.#refreshFailed = refreshFailed;
     }
 
-    /** The local copy has a value for the key now. */
+    /** The key has got a value; an own write may hide it. */
     appeared(key) {
         const creation = this.#creating.get(key);
         if (creation) {

@@ -6,7 +6,7 @@ export class Creation {
     making;
     /** What was made. Without a connection the local copy does not get it. */
     value;
-    /** The local copy has had the key meanwhile. Who misses it after that comes behind its deletion, and must not take what was made. */
+    /** The key has had a value meanwhile. Who misses it after that comes behind its deletion, and must not take what was made. */
     hasAppeared = false;
     /** @type {(() => void) | undefined} while the factory runs: leaves the key and its lock to others */
     stepAside;

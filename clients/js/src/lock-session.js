@@ -7,6 +7,10 @@ import { deferred, now, setTimer } from './timing.js';
 const UNLOCK_TIMEOUT_MS = 2_000;
 /** A lock that came within this part of its time is taken to have been given when it was asked for. */
 const FRESH_PART = 6;
+const SHORTEST_PAUSE_MS = 50;
+
+/** A third of the lock's time. After a refusal or a late answer, half of what is left: the other half is for the renewal. */
+const pauseBeforeRenewal = (leftMs, ttlMs) => Math.min(Math.max(leftMs / 2, SHORTEST_PAUSE_MS), leftMs, ttlMs / 3);
 
 /**
  * A connection for one lock: a waiting lock holds up everything behind it, and a lock lives no longer than its connection.
@@ -128,7 +132,7 @@ export class LockSession {
         if (left <= 0)
             this.abandon(unavailable('The time of the lock is over.'));
         else if (autoRenew)
-            this.#timer = setTimer(() => this.#renew(ttlSeconds), Math.min(left, (ttlSeconds * 1000) / 3));
+            this.#timer = setTimer(() => this.#renew(ttlSeconds), pauseBeforeRenewal(left, ttlSeconds * 1000));
         else
             this.#timer = setTimer(() => this.#wait(ttlSeconds, autoRenew), left);
     }

@@ -12,10 +12,15 @@ export class NearCache {
     /** @type {Map<string, { committed: CachedEntry | undefined, writes: number }>} keys with own writes on their way: what they have without them */
     #covered = new Map();
     #changed;
+    #appeared;
 
-    /** @param {(key: string, entry: CachedEntry | undefined) => void} [changed] told of each change of the view, in order */
-    constructor(changed = () => {}) {
+    /**
+     * @param {(key: string, entry: CachedEntry | undefined) => void} [changed] told of each change of the view, in order
+     * @param {(key: string) => void} [appeared] told when a key gets a value, be it under an own write that hides it
+     */
+    constructor(changed = () => {}, appeared = () => {}) {
         this.#changed = changed;
+        this.#appeared = appeared;
     }
 
     /** What readers see. @returns {ReadonlyMap<string, CachedEntry>} */
@@ -83,10 +88,13 @@ export class NearCache {
 
     #commit(key, entry) {
         const covered = this.#covered.get(key);
-        if (covered)
-            covered.committed = entry;
-        else
+        if (!covered) {
             this.#show(key, entry);
+            return;
+        }
+        covered.committed = entry;
+        if (entry)
+            this.#appeared(key);
     }
 
     #commitDeletion(isDeleted) {
@@ -119,10 +127,12 @@ export class NearCache {
     #show(key, entry) {
         if (this.#view.get(key) === entry)
             return;
-        if (entry)
+        if (entry) {
             this.#view.set(key, entry);
-        else
+            this.#appeared(key);
+        } else {
             this.#view.delete(key);
+        }
         this.#changed(key, entry);
     }
 }

@@ -417,6 +417,29 @@ test('What is deleted while its maker still marks it as fresh is made anew', asy
     assert.deepEqual(await Promise.all([first, second]), ['old', 'new']);
 });
 
+test('What is deleted while it is on its way to the cluster is made anew', async (t) => {
+    let deleting;
+    class Deleting extends WebSocket {
+        send(message) {
+            super.send(message);
+            if (message.includes('"old"'))
+                deleting = Promise.resolve().then(() => client.delete('k'));
+        }
+    }
+    const [client] = await connectAll(t, [cluster.nodes[0]], newSheet(), { WebSocket: Deleting });
+    const how = { ttlSeconds: 600, staleForSeconds: 600 };
+    let mark;
+    t.mock.method(client, 'set', () => new Promise((resolve) => { mark = resolve; }), { times: 1 });
+    const first = client.getOrCreate('k', () => 'old', how);
+    await until('it is being marked', () => mark !== undefined);
+    await deleting;
+
+    const second = client.getOrCreate('k', () => 'new', how);
+    mark();
+
+    assert.deepEqual(await Promise.all([first, second]), ['old', 'new']);
+});
+
 test('A refresh that fails is told, keeps the old value, and is tried again', async (t) => {
     const [client] = await connectAll(t, [cluster.nodes[0]], newSheet());
     const told = [];

@@ -208,6 +208,32 @@ test('A lock that is renewed too late is lost', async () => {
     await held.release();
 });
 
+test('A lock whose renewal is refused twice is renewed before its time is over', async () => {
+    let isRenewed = false;
+    const node = await start(
+        async (peer) => {
+            await peer.open();
+            await hold(peer);
+        },
+        async (peer) => {
+            const granted = { success: true, key: 'job', index: 7, token: 7 };
+            const refused = { success: false, error: 'unavailable: no leader', code: 'unavailable' };
+            await peer.open();
+            for (const answer of [granted, refused, refused, granted, granted]) {
+                await peer.next();
+                peer.send(answer);
+            }
+            isRenewed = true;
+            await hold(peer);
+        });
+    const client = await open(node);
+
+    const held = await client.lock('job', { ttlSeconds: 6, waitMs: 0 });
+
+    await until('it has outlived its first time, or not', () => isRenewed || held.lost.aborted);
+    assert.equal(held.isHeld, true);
+});
+
 test('No node at all is said with the last reason', async () => {
     const node = await start();
 
