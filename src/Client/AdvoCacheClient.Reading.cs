@@ -29,6 +29,14 @@ public sealed partial class AdvoCacheClient
         return entry is not null;
     }
 
+    /// <summary>The same, but it does not count as a use of the key, and answers without a connection whatever <see cref="AdvoCacheClientOptions.DisconnectedReads"/> says.</summary>
+    public bool TryPeekRaw(string key, out ReadOnlyMemory<byte> json)
+    {
+        var isThere = View.TryGetValue(key, out var entry);
+        json = entry?.Json;
+        return isThere;
+    }
+
     /// <summary>The value, read as <typeparamref name="T"/>; null placeholders are there, as the type's default.</summary>
     /// <exception cref="JsonException">The value is none of that type.</exception>
     public bool TryGet<T>(string key, [MaybeNull] out T value) => TryGet(key, _serializer.TypeInfo<T>(), out value);

@@ -14,15 +14,8 @@ internal sealed class SupersededValues(AdvoCacheClient client)
     /// <summary>Notes the present value of a key of the sheet.</summary>
     internal void Add(string key)
     {
-        try
-        {
-            if (client.TryGetRaw(key, out var json) && StoredValue.ArrayOf(json) is { } value)
-                _values.TryAdd(value, null);
-        }
-        catch (AdvoCacheException)
-        {
-            // It refuses reads while it is cut off, so nobody gets the value.
-        }
+        if (client.TryPeekRaw(key, out var json) && StoredValue.ArrayOf(json) is { } value)
+            _values.TryAdd(value, null);
     }
 
     internal bool Contains(ReadOnlyMemory<byte> json) => StoredValue.ArrayOf(json) is { } value && _values.TryGetValue(value, out _);

@@ -97,10 +97,6 @@ internal readonly ref struct Envelope
         return isThere;
     }
 
-    /// <summary>Whether it is the same value, told to live for as long from each use, whenever the last one was.</summary>
-    internal bool IsRenewalOf(in Envelope other)
-        => _isText == other._isText && _packed.SequenceEqual(other._packed) && Lifetime with { Expires = null } == other.Lifetime with { Expires = null };
-
     /// <summary>The value; null: what is there was not packed here.</summary>
     internal byte[]? Unpack()
     {

@@ -8,8 +8,8 @@ namespace AdvoCache.Extensions.Caching.Sliding;
 
 /// <summary>
 /// Tells the cluster of uses that move a sliding expiration: once for a quarter of the sliding span, however many they are, at the end of that quarter if they come
-/// within it. Of several processes one writes in a quarter; what the others know of later uses goes with the next. Invariant: only the very value that was read is renewed,
-/// never one that was deleted or overwritten meanwhile; what waits for its quarter to end keeps no value in memory, and gives way to a newer value of its key only.
+/// within it. Of several processes one writes in a quarter; what the others know of later uses goes with the next. Invariant: a renewal brings back no value
+/// that was deleted or overwritten meanwhile; what waits for its quarter to end keeps no value in memory, and gives way to a newer value of its key only.
 /// </summary>
 internal sealed class Renewals : IDisposable, IAsyncDisposable
 {
@@ -94,6 +94,7 @@ internal sealed class Renewals : IDisposable, IAsyncDisposable
                 await WaitAsync(key, value, lifetime).ConfigureAwait(false);
             if (value.TryGetTarget(out var json))
                 await RenewNowAsync(key, json, lifetime, uses).ConfigureAwait(false);
+            CarryOn(key, lifetime, LatestOf(uses));
         }
         catch (AdvoCacheException failure)
         {
@@ -178,14 +179,13 @@ internal sealed class Renewals : IDisposable, IAsyncDisposable
         {
             // Somebody wrote, renewed or deleted it in between: theirs counts.
         }
-        CarryOn(key, json, LatestOf(uses));
     }
 
-    /// <summary>Takes a use that is later than what the cluster knows over to the value as it was renewed. The local copy has that: the cluster's answer came behind it.</summary>
-    private void CarryOn(string key, byte[] json, long use)
+    /// <summary>Takes a use that is later than what the cluster knows over to the key's next value, whoever has renewed it. The local copy has that: the cluster's answer came behind it.</summary>
+    private void CarryOn(string key, Lifetime before, long use)
     {
-        if (_client.TryGetRaw(key, out var stored) && Envelope.TryRead(stored.Span, out var present) && Envelope.TryRead(json, out var before)
-            && present.IsRenewalOf(before) && present.Lifetime.UsedAt(use).Expires > present.Lifetime.Expires)
+        if (_client.TryPeekRaw(key, out var stored) && Envelope.TryRead(stored.Span, out var present)
+            && present.Lifetime != before && present.Lifetime.UsedAt(use).Expires > present.Lifetime.Expires)
         {
             _ = Use(key, stored, present.Lifetime, use);
         }

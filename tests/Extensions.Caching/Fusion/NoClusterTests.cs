@@ -1,4 +1,5 @@
 using AdvoCache.Client;
+using AdvoCache.Extensions.Caching;
 using AdvoCache.Extensions.FusionCache;
 using AdvoCache.Tests.Extensions.Caching.Nodes;
 using AdvoCache.Tests.Support;
@@ -41,6 +42,24 @@ public sealed class NoClusterTests
         await process.Cache.RemoveAsync("k");
 
         Assert.Equal("new", await process.Cache.GetOrSetAsync<string>("k", static _ => Task.FromResult("new")));
+    }
+
+    [Fact]
+    public async Task A_value_that_could_not_be_removed_while_reads_were_refused_is_not_read_afterwards()
+    {
+        await using var node = await RelayedNode.StartAsync();
+        await using var client = AdvoCacheClient.Start(NodeFixture.OptionsFor(node.Relayed, "sheet") with { RequestTimeout = TimeSpan.FromSeconds(2), DisconnectedReads = DisconnectedReads.Fail });
+        await client.WaitUntilLoadedAsync().WaitAsync(NodeProcess.ReadyTimeout);
+        await using var cache = new AdvoCacheDistributedCache(client, new()) { Superseded = new(client) };
+        await cache.SetAsync("k", [1], new());
+        node.Relay.Cut();
+        await Eventually.Until("it is cut off", () => client.State == ConnectionState.Reconnecting);
+
+        await Assert.ThrowsAsync<AdvoCacheException>(() => cache.RemoveAsync("k"));
+        node.Relay.Mend();
+        await Eventually.Until("it is back", () => client.State == ConnectionState.Connected);
+
+        Assert.Null(await cache.GetAsync("k"));
     }
 
     [Fact]

@@ -142,11 +142,26 @@ public sealed class RenewalTests : IDisposable
         var stored = Stored();
         await _cache.SetAsync("k", [9], Minute);
 
-        await Eventually.Until("it is gone", () =>
-        {
-            GC.Collect();
-            return !stored.TryGetTarget(out _);
-        });
+        await CollectedAsync(stored);
+    }
+
+    [Fact]
+    public async Task A_use_counts_though_another_process_has_told_of_an_earlier_one_long_before_its_time()
+    {
+        var start = Now();
+        await _cache.SetAsync("k", Value, Minute);
+        await Eventually.Until("the other has it", () => EndFor(_otherClient) > 0);
+        _clock.Advance(TimeSpan.FromSeconds(1));
+        Assert.Equal(Value, await _other.GetAsync("k"));
+        _clock.Advance(TimeSpan.FromSeconds(9));
+        Assert.Equal(Value, await _cache.GetAsync("k"));
+        var stored = Stored();
+        await _other.DisposeAsync();
+        await CollectedAsync(stored);
+
+        _clock.Advance(TimeSpan.FromSeconds(15));
+
+        await Eventually.Until("the latest use counts", () => EndFor(_client) == start + 70_000);
     }
 
     [Fact]
@@ -288,6 +303,12 @@ public sealed class RenewalTests : IDisposable
 
         await Eventually.Until("it is renewed", () => EndFor(client) == used + 60_000);
     }
+
+    private static Task CollectedAsync(WeakReference<byte[]> stored) => Eventually.Until("it is gone", () =>
+    {
+        GC.Collect();
+        return !stored.TryGetTarget(out _);
+    });
 
     [MethodImpl(MethodImplOptions.NoInlining)]
     private WeakReference<byte[]> Stored()
