@@ -8,7 +8,7 @@ public sealed partial class SheetStore
 
     internal bool TryRestoreSession(Session session)
     {
-        session.Sheet.Collaborators++;
+        session.Sheet.Sessions.AddLast(session.Place);
         return _sessions.TryAdd(session.Id, session);
     }
 
@@ -20,8 +20,4 @@ public sealed partial class SheetStore
         while (left.TryDequeue(out var sheet, out _))
             yield return sheet;
     }
-
-    /// <summary>The sessions of the sheets from a number on, of each sheet in no order.</summary>
-    internal ILookup<Sheet, Session> SessionsFrom(SheetNumber first)
-        => _sessions.Values.Where(session => session.Sheet.Number.Value >= first.Value).ToLookup(static session => session.Sheet);
 }

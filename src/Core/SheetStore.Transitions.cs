@@ -14,8 +14,9 @@ public sealed partial class SheetStore
 
     internal void OpenSession(SessionId id, Sheet sheet)
     {
-        _sessions.Add(id, new(id, sheet));
-        sheet.Collaborators++;
+        var session = new Session(id, sheet);
+        _sessions.Add(id, session);
+        sheet.Sessions.AddLast(session.Place);
         Record(EventKind.SessionOpened, sheet, id, []);
     }
 
@@ -34,7 +35,7 @@ public sealed partial class SheetStore
         }
         var sheet = session.Sheet;
         _sessions.Remove(session.Id);
-        sheet.Collaborators--;
+        sheet.Sessions.Remove(session.Place);
         Record(EventKind.SessionEnded, sheet, session.Id, []);
         if (lingerMs > 0)
         {

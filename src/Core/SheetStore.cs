@@ -108,7 +108,7 @@ public sealed partial class SheetStore
     public Sheet[] SheetsInOrder()
     {
         Sheet[] all = [.. _sheetsByNumber.Values];
-        Array.Sort(all, static (left, right) => left.Number.Value.CompareTo(right.Number.Value));
+        Array.Sort([.. _sheetsByNumber.Keys.Select(static number => number.Value)], all);
         return all;
     }
 

@@ -28,13 +28,13 @@ public static class StateImage
     public static void Write(SheetStore store, IBlockSink sink)
     {
         var block = NewBlock();
-        WriteSheets(store, from: default, store.SheetsInOrder(), block, sink);
+        WriteSheets(store, store.SheetsInOrder(), block, sink);
         block.Write([(byte)BlockKind.End]);
         Emit(block, sink);
     }
 
     /// <summary>Writes the header's block and those of the slice's sheets.</summary>
-    public static void Write(StateSlice slice, IBlockSink sink) => WriteSheets(slice.Store, slice.From, slice.Sheets, NewBlock(), sink);
+    public static void Write(StateSlice slice, IBlockSink sink) => WriteSheets(slice.Store, slice.Sheets, NewBlock(), sink);
 
     /// <summary>Room for one.</summary>
     internal static ArrayBufferWriter<byte> NewBlock() => new(BlockBytes + UsualEntryBytes);
@@ -68,13 +68,11 @@ public static class StateImage
         return next;
     }
 
-    /// <summary>The header, and sheets of which none comes before a number.</summary>
-    private static void WriteSheets(SheetStore store, SheetNumber from, IEnumerable<Sheet> sheets, ArrayBufferWriter<byte> block, IBlockSink sink)
+    private static void WriteSheets(SheetStore store, IEnumerable<Sheet> sheets, ArrayBufferWriter<byte> block, IBlockSink sink)
     {
         WriteHeader(store, block, sink);
-        var sessions = store.SessionsFrom(from);
         foreach (var sheet in sheets)
-            WriteSheet(sheet, sessions[sheet], block, sink);
+            WriteSheet(sheet, block, sink);
     }
 
     private static void WriteHeader(SheetStore store, ArrayBufferWriter<byte> block, IBlockSink sink)
@@ -98,12 +96,12 @@ public static class StateImage
         Emit(block, sink);
     }
 
-    private static void WriteSheet(Sheet sheet, IEnumerable<Session> sessions, ArrayBufferWriter<byte> block, IBlockSink sink)
+    private static void WriteSheet(Sheet sheet, ArrayBufferWriter<byte> block, IBlockSink sink)
     {
         WriteSheetItself(sheet, block, sink);
         sink.Take(sheet.Entries, block);
         WriteFreeSlots(sheet, block, sink);
-        WriteSessions([.. sessions], block, sink);
+        WriteSessions([.. sheet.Sessions], block, sink);
         var locks = sheet.Locks.InOrder();
         WriteLocks(locks, block, sink);
         WriteWaiters(locks, block, sink);

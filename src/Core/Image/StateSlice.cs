@@ -20,7 +20,6 @@ public sealed class StateSlice
     internal StateSlice(SheetStore store, SheetNumber from, long maxBytes)
     {
         Store = store;
-        From = from;
         var bytes = 0L;
         foreach (var sheet in store.SheetsFrom(from))
         {
@@ -41,8 +40,6 @@ public sealed class StateSlice
     public SheetNumber Newest => new(Store.LastSheetNumber);
 
     internal SheetStore Store { get; }
-
-    internal SheetNumber From { get; }
 
     internal IReadOnlyList<Sheet> Sheets => _sheets;
 

@@ -96,11 +96,12 @@ internal sealed class ContentPages
             NoteIfSparse(place.Page);
     }
 
-    /// <summary>Copies a record that lies in a page with too little in it to a new one, and gives it up.</summary>
-    internal void MoveIfSparse(ref ContentPlace place)
+    /// <summary>Whether there is a record, in a page with too little in it.</summary>
+    internal bool IsInSparsePage(ContentPlace place) => !place.IsNone && IsSparse(place.Page);
+
+    /// <summary>Copies a record to a new one, and gives it up.</summary>
+    internal void Move(ref ContentPlace place)
     {
-        if (place.IsNone || !IsSparse(place.Page))
-            return;
         var content = this[place];
         Remove(place);
         place = Add(content.Key, content.Value);

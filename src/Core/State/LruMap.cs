@@ -253,7 +253,10 @@ public sealed class LruMap : IEntrySlots
         _freeSlots.AddRange(slots);
         _byKey.Rebuild();
         for (var slot = 0; slot < SlotCount; slot++)
-            _contents.MoveIfSparse(ref _slots.Change(slot).Content);
+        {
+            if (_contents.IsInSparsePage(_slots[slot].Content))
+                _contents.Move(ref _slots.Change(slot).Content);
+        }
         EmptySparsePages();
     }
 

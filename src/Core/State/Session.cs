@@ -9,6 +9,7 @@ public sealed class Session
     {
         Id = id;
         Sheet = sheet;
+        Place = new(this);
     }
 
     public SessionId Id { get; }
@@ -17,6 +18,9 @@ public sealed class Session
 
     /// <summary>Its place in the queue for a lock, if it waits for one.</summary>
     public LockWaiter? Waiting { get; internal set; }
+
+    /// <summary>Among the <see cref="Sheet.Sessions"/>.</summary>
+    internal LinkedListNode<Session> Place { get; }
 
     internal HeldLock? FirstLock { get; private set; }
 

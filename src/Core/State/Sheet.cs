@@ -1,6 +1,6 @@
 namespace AdvoCache.Core;
 
-/// <summary>One tenant's sheet: its password's hash, entries, locks, and how many collaborators it has.</summary>
+/// <summary>One tenant's sheet: its password's hash, entries, locks, and collaborators.</summary>
 public sealed class Sheet
 {
     /// <summary>The most that a capacity can be.</summary>
@@ -36,7 +36,10 @@ public sealed class Sheet
     public LogIndex LastChange { get; internal set; }
 
     /// <summary>Sessions that have it open.</summary>
-    public int Collaborators { get; internal set; }
+    public int Collaborators => Sessions.Count;
+
+    /// <summary>In an order that is no part of the state.</summary>
+    internal LinkedList<Session> Sessions { get; } = [];
 
     /// <summary>The entry that ends first, in the expiry index of all sheets.</summary>
     internal FirstEnd FirstEnd { get; }
