@@ -6,6 +6,8 @@ namespace AdvoCache.Tests.Cluster;
 /// <summary>SIGTERM, as every deployment sends it: the node ends soon, with clients still connected, and the others go on.</summary>
 public sealed class StopTests(ITestOutputHelper output) : ClusterTest(output)
 {
+    private const string AllIsAnswered = "this node stops, reconnect to another";
+
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan CutOffLimit = TimeSpan.FromSeconds(20);
 
@@ -25,7 +27,7 @@ public sealed class StopTests(ITestOutputHelper output) : ClusterTest(output)
             Assert.True((await client.Receive()).Json().Succeeded());
             stopping.Terminate();
             var goodbye = await client.Receive();
-            Assert.Equal((1001, "this node stops, reconnect to another"), (goodbye.CloseCode, goodbye.Reason));
+            Assert.Equal((1001, AllIsAnswered), (goodbye.CloseCode, goodbye.Reason));
             await client.Close(1001);
             Assert.Equal(0, await stopping.WaitForExit(StopLimit));
         }
@@ -41,6 +43,29 @@ public sealed class StopTests(ITestOutputHelper output) : ClusterTest(output)
     [Fact]
     public async Task A_stopping_follower_answers_what_it_took_and_takes_nothing_that_it_does_not_answer() =>
         await AnswersWhatItTook(await Cluster.WaitForFollower());
+
+    /// <summary>Its client would ask again elsewhere. The increment waits behind the dump until that is given up, and only then goes to the leader.</summary>
+    [Fact]
+    public async Task A_node_that_stops_with_a_write_in_doubt_does_not_say_that_it_was_not_carried_out()
+    {
+        var stopping = await Cluster.WaitForFollower();
+        await using var client = await RawWebSocket.Open(stopping, Sheet, Password);
+        // This one too, so that it finds both requests at once.
+        foreach (var node in Cluster.Nodes)
+            node.Pause();
+        await client.SendText("""{"action":"dump"}""");
+        await client.SendText("""{"action":"increment","key":"n"}""");
+        stopping.Resume();
+        await Eventually.Until("both are taken", async () => (await stopping.Metrics()).GetValueOrDefault("advocache_requests_total{action=\"increment\"}") == 1);
+
+        stopping.Terminate();
+
+        var answered = 0;
+        var incoming = await client.Receive(StopLimit);
+        for (; incoming.Kind == IncomingKind.Text; incoming = await client.Receive(StopLimit))
+            answered++;
+        Assert.True(answered == 2 || incoming.Reason != AllIsAnswered, $"{answered} answered before {incoming}");
+    }
 
     [Fact]
     public async Task A_client_that_reads_nothing_holds_up_no_stop_and_loses_its_lock()
@@ -160,7 +185,7 @@ public sealed class StopTests(ITestOutputHelper output) : ClusterTest(output)
         }
         await closed.CancelAsync();
         await sending;
-        Assert.Equal(1001, incoming.CloseCode);
+        Assert.Equal((1001, AllIsAnswered), (incoming.CloseCode, incoming.Reason));
         Assert.Equal(0, await stopping.WaitForExit(StopLimit));
 
         Assert.True(answered >= 100);

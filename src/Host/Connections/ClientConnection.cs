@@ -171,7 +171,7 @@ internal sealed class ClientConnection
 
     /// <summary>
     /// Sends the client away: what it has asked is answered, then comes the close frame. Nothing that it asks from now on is carried out,
-    /// so what has no answer when the close frame comes has not happened. After the limit the rest goes unanswered.
+    /// so what has no answer when the close frame comes has not happened. After the limit the rest goes unanswered, and the frame says that in the place of the reason.
     /// </summary>
     internal void SendAway(ushort code, byte[] reason, TimeSpan limit)
     {
@@ -180,7 +180,7 @@ internal sealed class ClientConnection
         LockWait.Refuse();
         if (Interlocked.Exchange(ref _turn, (int)Turn.Departing) == (int)Turn.Waiting)
             _ = DepartAsync();
-        _ = EndLaterAsync(code, reason, limit);
+        _ = EndLaterAsync(code, limit);
     }
 
     /// <summary>Refuses a request; earlier writes were answered before.</summary>
@@ -422,10 +422,10 @@ internal sealed class ClientConnection
         _departed.TrySetResult();
     }
 
-    private async Task EndLaterAsync(ushort code, byte[] reason, TimeSpan limit)
+    private async Task EndLaterAsync(ushort code, TimeSpan limit)
     {
-        await Task.WhenAny(_departed.Task, Task.Delay(limit));
-        EndWith(code, reason);
+        if (await Task.WhenAny(_departed.Task, Task.Delay(limit)) != _departed.Task)
+            EndWith(code, "what has no answer may yet be carried out, use another node"u8);
     }
 
     private ValueTask HandleAsync()

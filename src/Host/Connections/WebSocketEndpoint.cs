@@ -54,7 +54,7 @@ internal static class WebSocketEndpoint
         cut.Connection = connection;
         services.Broadcaster.Remember(connection);
         if (services.IsStopping)
-            connection.SendAway(CloseCodes.GoingAway, Refusals.StoppingReason, TimeSpan.Zero);
+            connection.EndWith(CloseCodes.GoingAway, Refusals.StoppingReason);
         try
         {
             await connection.RunAsync();
