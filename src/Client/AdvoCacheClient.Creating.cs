@@ -23,8 +23,8 @@ public sealed partial class AdvoCacheClient
     /// <summary>
     /// The local value, or else one that <paramref name="factory"/> makes. Of all callers in all processes that miss the same key one runs its
     /// factory, under a lock of the cluster; the others wait for its value. A null result is kept as the null placeholder. What somebody sets while the factory runs is not
-    /// overwritten, and is the result. If the factory fails, those who wait for it in this process fail as well; who asks afterwards tries anew. When the cluster cannot be asked within
-    /// <see cref="CreateOptions.WaitForOthers"/>, the factory makes a value that is not kept.
+    /// overwritten, and is the result. If the factory fails, those who wait for it in this process fail as well, unless its own caller's <paramref name="token"/> ended it;
+    /// who asks afterwards tries anew. When the cluster cannot be asked within <see cref="CreateOptions.WaitForOthers"/>, the factory makes a value that is not kept.
     /// </summary>
     /// <exception cref="AdvoCacheException">The value could not be kept for another reason than that, the key is longer than 2,040 bytes, or the client is closed.</exception>
     /// <exception cref="JsonException">The key has a value of another type.</exception>
@@ -131,10 +131,11 @@ public sealed partial class AdvoCacheClient
     {
         using var activity = ClientMetrics.Activities.StartActivity("create", ActivityKind.Client);
         using var watched = _cache.WaitFor(key);
-        creation.AppearsWith(watched.Appears);
-        if (TryGet(key, type, out var early))
+        var isThere = TryGet(key, type, out var early);
+        creation.AppearsWith(isThere ? Task.CompletedTask : watched.Appears);
+        if (isThere)
             return early;
-        var held = await LockUnlessAsync(watched.Appears, key, options, token).ConfigureAwait(false);
+        var held = await LockUnlessThereAsync(key, options, token).ConfigureAwait(false);
         creation.TakeTurn();
         try
         {
@@ -167,14 +168,19 @@ public sealed partial class AdvoCacheClient
     }
 
     /// <summary>Takes the lock of a key's creation, or stops waiting for it when the value appears, the time is over or there is nobody to ask: null then.</summary>
-    private async Task<HeldLock?> LockUnlessAsync(Task appears, string key, CreateOptions options, CancellationToken token)
+    private async Task<HeldLock?> LockUnlessThereAsync(string key, CreateOptions options, CancellationToken token)
     {
         // Beside the wait for others it takes a connection, if there can be one.
         var patience = AdvoCacheClientOptions.Bounded(options.WaitForOthers) + (State == ConnectionState.Connected ? _options.ConnectTimeout : TimeSpan.Zero);
         using var late = new CancellationTokenSource(patience, _options.Time);
         using var needless = CancellationTokenSource.CreateLinkedTokenSource(token, late.Token);
         var locking = LockAsync(CreatingLock + key, new() { TimeToLive = options.LockTimeToLive, Wait = options.WaitForOthers }, needless.Token);
-        if (await Task.WhenAny(locking, appears).ConfigureAwait(false) == appears && _cache.View.ContainsKey(key))
+        while (!locking.IsCompleted && !TryPeekRaw(key, out _))
+        {
+            using var value = _cache.WaitFor(key);
+            await Task.WhenAny(locking, value.Appears).ConfigureAwait(false);
+        }
+        if (!locking.IsCompleted)
             await needless.CancelAsync().ConfigureAwait(false);
         try
         {

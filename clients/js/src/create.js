@@ -135,9 +135,10 @@ export class Creations {
         this.#beginWithoutCluster(creation, how.waitMs, leaving.signal);
         const asking = unlessAborted(Promise.race([this.#ask(key, locking).catch(ignoreUnavailable), creation.beginning]), signal);
         try {
-            const appeared = await Promise.race([asking.then(() => false), this.#appearance(key).then(() => true)]);
-            if (appeared && this.#client.has(key))
-                return this.#client.get(key);
+            while (await Promise.race([asking.then(() => false), this.#appearance(key).then(() => true)])) {
+                if (this.#client.has(key))
+                    return this.#client.get(key);
+            }
             const { held, known } = (await asking) ?? {};
             if (known)
                 return known.value;

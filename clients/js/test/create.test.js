@@ -440,6 +440,18 @@ test('What is deleted while it is on its way to the cluster is made anew', async
     assert.deepEqual(await Promise.all([first, second]), ['old', 'new']);
 });
 
+test('Who waits for the lock takes a value though an earlier one has come and gone', async (t) => {
+    const [client] = await connectAll(t, [cluster.nodes[0]], newSheet());
+    await client.lock(`${CREATING_LOCK}k`);
+    const writes = Promise.all([client.set('k', 'gone'), client.delete('k')]);
+    const waiting = client.getOrCreate('k', () => 'made', { signal: AbortSignal.timeout(10_000) });
+    await writes;
+
+    await client.set('k', 'set');
+
+    assert.equal(await waiting, 'set');
+});
+
 test('A refresh that fails is told, keeps the old value, and is tried again', async (t) => {
     const [client] = await connectAll(t, [cluster.nodes[0]], newSheet());
     const told = [];

@@ -28,10 +28,13 @@ internal sealed class NearCache
     /// <summary>Waits for a value of the key: one that it has already, or gets, be it under an own write that hides it.</summary>
     internal KeyWatch.Waiter WaitFor(string key)
     {
-        var waiter = _watch.WaitFor(key);
-        if (_view.ContainsKey(key))
-            _watch.Appeared(key);
-        return waiter;
+        lock (_gate)
+        {
+            var waiter = _watch.WaitFor(key);
+            if (_view.ContainsKey(key))
+                _watch.Appeared(key);
+            return waiter;
+        }
     }
 
     /// <summary>Shows an own write that is on its way.</summary>

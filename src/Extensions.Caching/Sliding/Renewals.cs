@@ -27,6 +27,9 @@ internal sealed class Renewals : IDisposable, IAsyncDisposable
     /// <summary>By the bytes of the stored value, as the client holds them: with a new value the notes on the old one go.</summary>
     private readonly ConditionalWeakTable<byte[], Uses> _uses = [];
 
+    /// <summary>Those whose renewal waits or runs, though their value may be gone.</summary>
+    private readonly ConcurrentDictionary<Uses, bool> _underWay = [];
+
     /// <summary>What waits, by key.</summary>
     private readonly ConcurrentDictionary<string, CancellationTokenSource> _waits = new(StringComparer.Ordinal);
     private readonly CancellationTokenSource _ending = new();
@@ -57,7 +60,7 @@ internal sealed class Renewals : IDisposable, IAsyncDisposable
             return;
         await _hurrying.CancelAsync().ConfigureAwait(false);
         if (_client.State == ConnectionState.Connected)
-            await Task.WhenAll(_uses.Select(static noted => noted.Value.Renewal ?? Task.CompletedTask)).WaitAsync(LastWords).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await DrainAsync().WaitAsync(LastWords).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Dispose();
     }
 
@@ -86,8 +89,16 @@ internal sealed class Renewals : IDisposable, IAsyncDisposable
             return !lifetime.UsedAt(uses.Last).IsOver(now);
     }
 
+    /// <summary>One renewal may begin the next.</summary>
+    private async Task DrainAsync()
+    {
+        while (!_underWay.IsEmpty)
+            await Task.WhenAll(_underWay.Keys.Select(RenewalOf)).ConfigureAwait(false);
+    }
+
     private async Task RenewAsync(string key, WeakReference<byte[]> value, Lifetime lifetime, Uses uses)
     {
+        _underWay[uses] = true;
         try
         {
             if (Left(lifetime) > TimeSpan.Zero)
@@ -105,6 +116,10 @@ internal sealed class Renewals : IDisposable, IAsyncDisposable
         catch (OperationCanceledException)
         {
             // A newer value of the key waits in the place of this one. Or the cache is being disposed; the next process that uses the value will renew it.
+        }
+        finally
+        {
+            _underWay.TryRemove(uses, out _);
         }
     }
 
@@ -195,6 +210,12 @@ internal sealed class Renewals : IDisposable, IAsyncDisposable
     {
         lock (uses)
             return uses.Last;
+    }
+
+    private static Task RenewalOf(Uses uses)
+    {
+        lock (uses)
+            return uses.Renewal ?? Task.CompletedTask;
     }
 
     private sealed class Uses

@@ -100,6 +100,21 @@ public sealed class GetOrCreateTests(SingleNodeFixture fixture) : ClientTest, IC
         }
     }
 
+    [Fact]
+    public async Task Who_waits_for_the_lock_takes_a_value_though_an_earlier_one_has_come_and_gone()
+    {
+        await using var client = await Connect(fixture.Node, NewSheet());
+        await using var others = await client.LockAsync("\0create:k");
+        var writes = Task.WhenAll(client.SetAsync("k", "gone"), client.DeleteAsync("k"));
+        var waiting = client.GetOrCreateAsync("k", static _ => Task.FromResult("made"));
+        await writes;
+        Assert.Null(await client.FetchAsync("k"));
+
+        await client.SetAsync("k", "set");
+
+        Assert.Equal("set", await waiting.WaitAsync(Eventually.DefaultTimeout));
+    }
+
     /// <summary>It would be given some day, and renewed for nobody.</summary>
     [Fact]
     public async Task A_caller_that_fails_for_want_of_a_connection_stops_asking_for_the_lock()

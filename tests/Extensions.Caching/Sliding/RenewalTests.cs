@@ -145,8 +145,10 @@ public sealed class RenewalTests : IDisposable
         await CollectedAsync(stored);
     }
 
-    [Fact]
-    public async Task A_use_counts_though_another_process_has_told_of_an_earlier_one_long_before_its_time()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_use_counts_though_another_process_has_told_of_an_earlier_one_as_it_ended(bool endsToo)
     {
         var start = Now();
         await _cache.SetAsync("k", Value, Minute);
@@ -157,8 +159,8 @@ public sealed class RenewalTests : IDisposable
         Assert.Equal(Value, await _cache.GetAsync("k"));
         var stored = Stored();
         await _other.DisposeAsync();
-        await CollectedAsync(stored);
 
+        await (endsToo ? _cache.DisposeAsync().AsTask() : CollectedAsync(stored));
         _clock.Advance(TimeSpan.FromSeconds(15));
 
         await Eventually.Until("the latest use counts", () => EndFor(_client) == start + 70_000);
