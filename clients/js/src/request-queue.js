@@ -84,7 +84,7 @@ export class RequestQueue {
         const over = [];
         const again = new Fifo();
         for (const request of sent) {
-            request.mayHaveHappened ||= !nothingHappened;
+            request.mayHaveHappened ||= !nothingHappened && request !== tooLarge;
             request.isSent = false;
             if (request === tooLarge || request.isGivenUp || !(nothingHappened || request.mayRepeat))
                 over.push(request);
@@ -97,7 +97,7 @@ export class RequestQueue {
         this.#watch();
         for (const request of over) {
             request.failed(request === tooLarge
-                ? new AdvoCacheError('bad_request', 'The server takes no message of that length.')
+                ? new AdvoCacheError('bad_request', 'The server takes no message of that length.', { maybe: request.mayTakeEffect })
                 : unavailable('The connection broke before the answer.', { maybe: request.mayTakeEffect }));
         }
     }

@@ -239,6 +239,17 @@ test('A node that never answers the open is left for another', async (t) => {
     assert.equal(client.get('k'), 2);
 });
 
+test('A write that is too long for one node may have been carried out by the one before', async () => {
+    const closingWith = (code) => async (peer) => {
+        await peer.open();
+        await peer.next();
+        peer.close(code);
+    };
+    const client = await open(await start(closingWith(1012), closingWith(1009)));
+
+    await assert.rejects(client.set('k', 1), { code: 'bad_request', maybe: true });
+});
+
 test('A message that is too long for the server fails alone', async () => {
     const node = await start(
         async (peer) => {
@@ -258,6 +269,6 @@ test('A message that is too long for the server fails alone', async () => {
     const [before, long, behind] = await Promise.allSettled([client.set('a', 1), client.set('long', 'x'.repeat(1000)), client.set('c', 3)]);
 
     assert.equal(before.value.index, 10);
-    assert.equal(long.reason.code, 'bad_request');
+    assert.deepEqual([long.reason.code, long.reason.maybe], ['bad_request', false]);
     assert.equal(behind.value.index, 11);
 });

@@ -96,18 +96,18 @@ internal sealed class RequestQueue(int maxPending, TimeProvider time)
         over?.ForEach(static request => request.Failed(new(ErrorCode.Unavailable, "The connection broke before the answer.", maybe: true)));
     }
 
-    /// <summary>Fails the oldest request that was sent: it is what the server closed the connection for, having answered all before it.</summary>
-    internal void FailOldest(AdvoCacheException why)
+    /// <summary>The connection was closed for a message's length: fails the longest that was sent. Not the oldest, since a proxy does not wait for the answers before it.</summary>
+    internal void FailTooLarge()
     {
-        PendingRequest request;
+        PendingRequest? longest;
         lock (_gate)
         {
-            if (_requests.First is not { Value.IsSent: true } first)
+            longest = _requests.TakeWhile(static request => request.IsSent).MaxBy(static request => request.Message.Length);
+            if (longest is null)
                 return;
-            request = first.Value;
-            _requests.RemoveFirst();
+            _requests.Remove(longest);
         }
-        request.Failed(why);
+        longest.Failed(new(ErrorCode.BadRequest, "The request is larger than the server takes (8 MiB unless it is set otherwise).", longest.MayHaveHappened));
     }
 
     /// <summary>Gives up what has waited too long.</summary>

@@ -82,7 +82,7 @@ internal sealed class SheetSession(AdvoCacheClientOptions options, NearCache cac
                         failures = 0;
                     logger.Disconnected(node, socket.CloseStatus?.ToString() ?? "without a close status");
                     if (socket.CloseStatus == WebSocketCloseStatus.MessageTooBig)
-                        requests.FailOldest(new(ErrorCode.BadRequest, "The request is larger than the server takes (8 MiB unless it is set otherwise)."));
+                        requests.FailTooLarge();
                     requests.Reopen(nothingHappened: socket.NodeStops);
                 }
             }

@@ -46,6 +46,36 @@ public class RequestQueueTests
     }
 
     [Fact]
+    public void What_is_too_large_is_the_longest_that_was_sent()
+    {
+        Probe[] requests = [new(mayRepeat: false, length: 1), new(mayRepeat: true, length: 2), new(mayRepeat: true, length: 3)];
+        foreach (var request in requests)
+            _queue.Add(request, TimeSpan.FromSeconds(30));
+        _queue.TakeUnsent();
+        _queue.TakeUnsent();
+
+        _queue.FailTooLarge();
+        _queue.Reopen(nothingHappened: false);
+
+        Assert.True(requests[0].Failure is { Code: ErrorCode.Unavailable, Maybe: true });
+        Assert.True(requests[1].Failure is { Code: ErrorCode.BadRequest, Maybe: false });
+        Assert.Same(requests[2], _queue.TakeUnsent());
+    }
+
+    [Fact]
+    public void What_is_too_large_for_one_node_may_have_been_carried_out_by_the_one_before()
+    {
+        var request = Add(1)[0];
+        _queue.TakeUnsent();
+        _queue.Reopen(nothingHappened: false);
+        _queue.TakeUnsent();
+
+        _queue.FailTooLarge();
+
+        Assert.True(request.Failure?.Maybe);
+    }
+
+    [Fact]
     public void What_is_late_and_was_sent_once_is_in_doubt()
     {
         var requests = Add(2);
@@ -144,7 +174,7 @@ public class RequestQueueTests
 
     private void Answer(int index) => Assert.True(_queue.TryAnswer(ServerMessage.Read(Encoding.UTF8.GetBytes($$"""{"success":true,"index":{{index}}}"""))));
 
-    private sealed class Probe(bool mayRepeat) : PendingRequest([])
+    private sealed class Probe(bool mayRepeat, int length = 0) : PendingRequest(new byte[length])
     {
         internal long Index { get; private set; }
 
