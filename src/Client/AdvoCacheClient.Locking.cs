@@ -22,7 +22,9 @@ public sealed partial class AdvoCacheClient
 
     /// <summary>Takes a lock of this sheet, on a connection of its own.</summary>
     /// <returns>The lock; null when others held it for as long as <see cref="LockOptions.Wait"/>.</returns>
-    /// <exception cref="AdvoCacheException">No node could be asked for as long as <see cref="AdvoCacheClientOptions.RequestTimeout"/>, however long the wait may be.</exception>
+    /// <exception cref="AdvoCacheException">
+    /// The client has had no connection for as long as <see cref="AdvoCacheClientOptions.RequestTimeout"/>, however long the wait may be; or attempts still fail that long after the wait.
+    /// </exception>
     public async Task<HeldLock?> LockAsync(string name, LockOptions? options = null, CancellationToken token = default)
     {
         Checked.Text(name);
@@ -46,6 +48,8 @@ public sealed partial class AdvoCacheClient
         using var either = CancellationTokenSource.CreateLinkedTokenSource(token, _closing.Token);
         var began = _options.Time.GetTimestamp();
         Exception? lastFailure = null;
+        // It may have got the lock, and its node not know that it was given up.
+        OpenedAt? lastOpened = null;
         for (var attempt = 0; ; attempt++)
         {
             var waited = _options.Time.GetElapsedTime(began);
@@ -58,7 +62,7 @@ public sealed partial class AdvoCacheClient
             {
                 if (attempt > 0)
                     await Task.Delay(Backoff.Pause(FirstRetryDelay, attempt - 1, _options.MaxReconnectDelay), _options.Time, either.Token).ConfigureAwait(false);
-                var socket = await OpenForLockAsync(attempt, either.Token).ConfigureAwait(false);
+                (var socket, lastOpened) = await OpenForLockAsync(attempt, replaces: lastOpened?.Session, either.Token).ConfigureAwait(false);
                 waited = _options.Time.GetElapsedTime(began);
                 var held = await LockSession.TakeAsync(socket, _options, name, options, patience > waited ? patience - waited : TimeSpan.Zero, _logger, either.Token)
                     .ConfigureAwait(false);
@@ -79,13 +83,13 @@ public sealed partial class AdvoCacheClient
         }
     }
 
-    private async Task<SheetSocket> OpenForLockAsync(int attempt, CancellationToken token)
+    private async Task<(SheetSocket Socket, OpenedAt At)> OpenForLockAsync(int attempt, string? replaces, CancellationToken token)
     {
         if (!await _openingLocks.WaitAsync(_options.RequestTimeout, token).ConfigureAwait(false))
             throw new AdvoCacheException(ErrorCode.Unavailable, $"{MaxOpeningLocks} connections for locks are being opened already, and none gets through.");
         try
         {
-            return (await Handshake.OpenAsync(NodeForLocks(attempt), _options, from: null, replaces: null, token).ConfigureAwait(false)).Socket;
+            return await Handshake.OpenAsync(NodeForLocks(attempt), _options, from: null, replaces, token).ConfigureAwait(false);
         }
         finally
         {

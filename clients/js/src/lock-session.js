@@ -35,14 +35,15 @@ export class LockSession {
      * @param {string} url
      * @param {object} options those of the client
      * @param {string} name
+     * @param {string} [replaces] the session of an earlier attempt, which may have got the lock
      */
-    constructor(url, options, name) {
+    constructor(url, options, name, replaces) {
         this.#options = options;
         this.#name = name;
         // Whoever takes the lock hears of it; nobody may have come to that yet.
         this.#opened.promise.catch(() => {});
-        this.#connection = new Connection(url, options, quietOpenRequest(options), {
-            opened: () => this.#opened.resolve(),
+        this.#connection = new Connection(url, options, quietOpenRequest(options, replaces), {
+            opened: (at) => this.#opened.resolve(at.session),
             heard: (message) => this.#hear(message),
             ended: ({ error }) => {
                 this.#connection.cut();
@@ -55,7 +56,7 @@ export class LockSession {
         return this.#connection.url;
     }
 
-    /** Settles when the node lets the lock be asked for, or the connection is over. */
+    /** Gives the name of the session when the node lets the lock be asked for; fails when the connection is over. */
     get opened() {
         return this.#opened.promise;
     }
@@ -96,6 +97,8 @@ export class LockSession {
         this.#token = reply.token;
         this.#holdFrom(since, ttlSeconds);
         this.#wait(ttlSeconds, autoRenew);
+        if (!this.isHeld)
+            throw unavailable('The lock was lost before this client had heard of it.');
         return reply.token;
     }
 

@@ -56,18 +56,16 @@ export class Locks {
 
     async #takeSomewhere(name, how, signal) {
         const { requestTimeoutMs, maxReconnectDelayMs } = this.#options;
-        const began = now();
-        for (let attempt = 0; ; attempt++) {
-            const waited = now() - began;
+        for (const attempt = { number: 0, waitsUntil: now() + how.waitMs, replaces: undefined }; ; attempt.number++) {
             try {
-                return await this.#takeAt(attempt, name, { ...how, waitMs: Math.max(0, how.waitMs - waited) }, signal);
+                return await this.#takeAt(attempt, name, how, signal);
             } catch (failure) {
                 if (signal.aborted || !isPassing(failure))
                     throw failure;
                 // The wait is for those that hold the lock. While no node can be reached nobody is waited for.
-                if (this.#sheet.cutOff || now() - began > how.waitMs + requestTimeoutMs)
+                if (this.#sheet.cutOff || now() > attempt.waitsUntil + requestTimeoutMs)
                     throw unavailable(`The lock could not be asked for: ${failure.message}`, { cause: failure });
-                await pause(Math.min(maxReconnectDelayMs, FIRST_DELAY_MS * 2 ** Math.min(attempt, 16)) * Math.random(), signal);
+                await pause(Math.min(maxReconnectDelayMs, FIRST_DELAY_MS * 2 ** Math.min(attempt.number, 16)) * Math.random(), signal);
             }
         }
     }
@@ -76,12 +74,12 @@ export class Locks {
         let session;
         const forget = onAbort(signal, () => session?.abandon(signal.reason));
         try {
-            await unlessAborted(this.#openings.take(() => {
+            attempt.replaces = await unlessAborted(this.#openings.take(() => {
                 signal.throwIfAborted();
                 session = this.#open(attempt, name);
                 return session.opened;
             }), signal);
-            const token = await session.take(how);
+            const token = await session.take({ ...how, waitMs: Math.max(0, attempt.waitsUntil - now()) });
             signal.throwIfAborted();
             if (token !== null)
                 return new HeldLock(session, name, token);
@@ -99,7 +97,7 @@ export class Locks {
         const { cutOff } = this.#sheet;
         if (cutOff)
             throw cutOff;
-        const session = new LockSession(this.#nodeFor(attempt), this.#options, name);
+        const session = new LockSession(this.#nodeFor(attempt.number), this.#options, name, attempt.replaces);
         this.#sessions.add(session);
         session.ended = () => this.#sessions.delete(session);
         return session;

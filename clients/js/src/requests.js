@@ -13,7 +13,7 @@ const open = ({ sheet, password, createSheet }, fields) => write('open', { sheet
 export const openRequest = (options, { index, epoch }, replaces) => open(options, options.localCopy ? { since: index, epoch, replaces } : { subscribe: false, replaces });
 
 /** Nothing is heard on the connection but answers. */
-export const quietOpenRequest = (options) => open(options, { subscribe: false });
+export const quietOpenRequest = (options, replaces) => open(options, { subscribe: false, replaces });
 
 export const getRequest = (key) => write('get', { key, with_ttl: true });
 

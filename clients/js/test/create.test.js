@@ -357,6 +357,11 @@ test('The lock, the value and its mark are those of the other clients', async (t
         }
     }
     const [client] = await connectAll(t, [cluster.nodes[0]], newSheet(), { WebSocket: Recorded });
+    // Time stands still, so that all of the wait is left when the lock is asked for.
+    for (const clock of [Date, performance]) {
+        const time = Math.ceil(clock.now());
+        t.mock.method(clock, 'now', () => time);
+    }
     await client.getOrCreate('k', () => 5, { ttlSeconds: 3.5, staleForSeconds: 60, lockTtlSeconds: 7 });
 
     const { token } = sent.find(({ fence }) => fence).fence;

@@ -73,7 +73,7 @@ internal sealed class LockSession : IAsyncDisposable
             if (reply.Refusal is null)
             {
                 session.Hold(how, reply.Token, asked);
-                return new(session, name, reply.Token);
+                return session.IsHeld ? new(session, name, reply.Token) : throw new AdvoCacheException(ErrorCode.Unavailable, "The lock was lost before this client had heard of it.");
             }
             if (reply.Refusal.Code != ErrorCode.LockHeld)
                 throw reply.Refusal;

@@ -9,7 +9,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace AdvoCache.Tests.Client.Cluster;
 
-/// <summary>A lock at a node that cannot renew it, such as one whose volume is full.</summary>
+/// <summary>A lock at a node that answers late or cannot renew it, such as one whose volume is full.</summary>
 public sealed class LockRenewalTests : IAsyncDisposable
 {
     private const string Granted = """{"success":true,"token":1}""";
@@ -19,6 +19,7 @@ public sealed class LockRenewalTests : IAsyncDisposable
     private readonly Uri _address;
     private readonly Channel<TaskCompletionSource<string>> _renewals = Channel.CreateUnbounded<TaskCompletionSource<string>>();
     private readonly Task _serving;
+    private Func<JsonElement, string> _answerOthers = static _ => Granted;
 
     public LockRenewalTests()
     {
@@ -70,6 +71,42 @@ public sealed class LockRenewalTests : IAsyncDisposable
         Assert.False(held.IsHeld);
     }
 
+    [Fact]
+    public async Task A_lock_whose_time_is_over_when_it_is_confirmed_is_asked_for_again()
+    {
+        var (time, asked) = (new WatchedTime(), 0);
+        await using var client = await ConnectAsync(time);
+        _answerOthers = request =>
+        {
+            if (request.Has("lock_ttl") && ++asked <= 2)
+                time.Unnoticed += TimeSpan.FromSeconds(21);
+            return Granted;
+        };
+
+        await using var held = await LockWhileTimePassesAsync(client, time);
+
+        Assert.True(held?.IsHeld);
+    }
+
+    [Fact]
+    public async Task Who_asks_again_ends_the_session_that_may_have_got_the_lock()
+    {
+        var time = new WatchedTime();
+        await using var client = await ConnectAsync(time);
+        List<string?> replaced = [];
+        _answerOthers = request =>
+        {
+            if (!request.Has("sheet"))
+                return replaced.Count == 1 ? Refused : Granted;
+            replaced.Add(request.TryGetProperty("replaces", out var session) ? session.GetString() : null);
+            return replaced.Count == 2 ? Refused : """{"success":true,"session":"a-1"}""";
+        };
+
+        await using var held = await LockWhileTimePassesAsync(client, time);
+
+        Assert.Equal([null, "a-1", "a-1"], replaced);
+    }
+
     public async ValueTask DisposeAsync()
     {
         _node.Close();
@@ -83,6 +120,18 @@ public sealed class LockRenewalTests : IAsyncDisposable
         Assert.NotNull(held);
         await Eventually.Until("the renewal is planned", () => time.HasTimer(TimeSpan.FromSeconds(7)));
         return held;
+    }
+
+    /// <summary>For 21 seconds, through the pauses between attempts.</summary>
+    private static async Task<HeldLock?> LockWhileTimePassesAsync(AdvoCacheClient client, WatchedTime time)
+    {
+        var locking = client.LockAsync("job", new() { TimeToLive = TimeSpan.FromSeconds(21), Wait = TimeSpan.FromHours(1) });
+        await Eventually.Until("it has an answer", () =>
+        {
+            time.Advance(TimeSpan.FromMilliseconds(10));
+            return locking.IsCompleted;
+        });
+        return await locking;
     }
 
     private Task<AdvoCacheClient> ConnectAsync(WatchedTime time)
@@ -125,7 +174,7 @@ public sealed class LockRenewalTests : IAsyncDisposable
     private async Task<string> ReplyTo(JsonElement request)
     {
         if (!request.Has("if_token"))
-            return Granted;
+            return _answerOthers(request);
         var answer = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         await _renewals.Writer.WriteAsync(answer);
         return await answer.Task;

@@ -1,0 +1,68 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { hold, open, start } from './support/scripted-clients.js';
+
+/** A client whose attempts to take a lock meet these scripts. */
+async function clientWith(...attempts) {
+    const sheet = async (peer) => {
+        await peer.open();
+        await hold(peer);
+    };
+    return open(await start(sheet, ...attempts));
+}
+
+/** The rest of a script: every request succeeds. */
+async function grant(peer, token, before = () => {}) {
+    for (let request; (request = await peer.next());) {
+        before(request);
+        peer.send({ success: true, token });
+    }
+}
+
+/** Gives what makes time pass at once, as while the machine sleeps. */
+function sleeper(t) {
+    const real = Date.now;
+    let slept = 0;
+    t.mock.method(Date, 'now', () => real() + slept);
+    return (ms) => { slept += ms; };
+}
+
+test('A lock whose time is over when it is confirmed is asked for again', async (t) => {
+    const sleep = sleeper(t);
+    const client = await clientWith((peer) => grant(peer, 1, () => sleep(30_000)), (peer) => grant(peer, 2));
+
+    const held = await client.lock('job', { ttlSeconds: 30, waitMs: 600_000 });
+
+    assert.deepEqual([held.token, held.isHeld], [2, true]);
+});
+
+test('Who asks again ends the session that may have got the lock', async () => {
+    const requests = [];
+    const client = await clientWith(
+        async (peer) => {
+            await peer.next();
+            peer.send({ success: true, session: 'a-1' });
+            await peer.next();
+            peer.cut();
+        },
+        async (peer) => peer.cut(),
+        (peer) => grant(peer, 2, (request) => requests.push(request)));
+
+    await client.lock('job', { waitMs: 0 });
+
+    assert.equal(requests[0].replaces, 'a-1');
+});
+
+test('The time that a connection takes is a part of the wait', async (t) => {
+    const sleep = sleeper(t);
+    const requests = [];
+    const client = await clientWith(async (peer) => {
+        sleep(3_000);
+        await peer.open();
+        await grant(peer, 1, (request) => requests.push(request));
+    });
+
+    await client.lock('job', { waitMs: 2_000 });
+
+    assert.deepEqual(requests, [{ action: 'lock', key: 'job', lock_ttl: 30 }]);
+});
