@@ -107,8 +107,12 @@ internal sealed class Interrupts : IDisposable
 
     private sealed class Diversion(Interrupts interrupts) : IDisposable
     {
+        /// <summary>At other times SIGQUIT ends the process at once. That would free the lock of a program that only prints its threads.</summary>
+        private readonly PosixSignalRegistration _quit = PosixSignalRegistration.Create(PosixSignal.SIGQUIT, interrupts.Take);
+
         public void Dispose()
         {
+            _quit.Dispose();
             PosixSignal? deferred;
             lock (interrupts._gate)
                 (deferred, interrupts._deferred, interrupts._diverted) = (interrupts._deferred, null, null);

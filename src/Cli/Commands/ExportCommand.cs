@@ -69,7 +69,7 @@ internal static class ExportCommand
         }
     }
 
-    private static string TargetOf(string file) => new FileInfo(file).LinkTarget is null ? file : File.ResolveLinkTarget(file, returnFinalTarget: true)?.FullName ?? file;
+    private static string TargetOf(string file) => new FileInfo(file) is { LinkTarget: not null } link ? link.ResolveLinkTarget(returnFinalTarget: true)?.FullName ?? file : file;
 
     /// <summary>Opens what takes the output and must not be replaced: a device, a pipe, another process. Null: it is a file, or will be one.</summary>
     private static Stream? OpenIfNoFile(string file)

@@ -96,9 +96,9 @@ internal static class ImportCommand
     {
         var stats = await sheet.StatsAsync(call.Token);
         if (written > stats.Capacity)
-            call.Printer.Note($"the sheet holds {stats.Capacity} entries: the first ones made room for the last");
+            call.Printer.Warn($"the sheet holds {stats.Capacity} entries: the first ones made room for the last");
         if (written > 0 && stats.Collaborators <= 1)
-            call.Printer.Note("nobody else has the sheet open: it ends soon (ADVO_SHEET_LINGER_SECONDS) unless somebody opens it");
+            call.Printer.Warn("nobody else has the sheet open: it ends soon (ADVO_SHEET_LINGER_SECONDS) unless somebody opens it");
     }
 
     /// <summary>Writes under way, all on one connection and so in their order.</summary>

@@ -20,6 +20,8 @@ internal static class ConnectionReader
     {
         if (timeout <= TimeSpan.Zero)
             throw CommandException.Usage("--timeout must be more than 0");
+        if (sheet is "")
+            throw CommandException.Usage($"--sheet is empty: name one, or leave it out for {Sheet}");
         var (nodes, source) = (url, "--url");
         var password = Given(variable(Password));
         var written = ReadText(variable);
@@ -28,7 +30,7 @@ internal static class ConnectionReader
         return new()
         {
             Nodes = nodes is null ? [ConnectionSettings.DefaultNode] : ReadNodes(nodes, source),
-            Sheet = Given(sheet) ?? Given(variable(Sheet)) ?? written.Sheet,
+            Sheet = sheet ?? Given(variable(Sheet)) ?? written.Sheet,
             Password = password ?? written.Password,
             Timeout = timeout,
         };

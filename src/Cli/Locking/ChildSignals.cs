@@ -9,6 +9,7 @@ internal static class ChildSignals
     // These have the same numbers on every Unix.
     private const int Hangup = 1;
     private const int Interrupt = 2;
+    private const int Quit = 3;
     private const int BrokenPipe = 13;
     private const int Terminate = 15;
 
@@ -36,6 +37,7 @@ internal static class ChildSignals
     {
         PosixSignal.SIGHUP => Hangup,
         PosixSignal.SIGINT => Interrupt,
+        PosixSignal.SIGQUIT => Quit,
         _ => Terminate,
     };
 

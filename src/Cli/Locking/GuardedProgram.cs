@@ -32,8 +32,10 @@ internal sealed class GuardedProgram(HeldLock held, IReadOnlyList<string> comman
 
         if (await Task.WhenAny(ended, lost.Task) != ended)
         {
-            Tell(endsOnLoss ? $"{command[0]} is told to end" : $"{command[0]} goes on without it");
+            // The error stream may take nothing for long.
+            var telling = Task.Run(() => Tell(endsOnLoss ? $"{command[0]} is told to end" : $"{command[0]} goes on without it"));
             await (endsOnLoss ? EndAsync(child, ended) : ended);
+            await telling;
         }
         else if (await held.ReleaseAsync())
         {
@@ -88,8 +90,8 @@ internal sealed class GuardedProgram(HeldLock held, IReadOnlyList<string> comman
 
     private void Forward(PosixSignal signal)
     {
-        // A terminal sends its Ctrl+C to the program too; a second one would look like impatience.
-        if (signal == PosixSignal.SIGINT && ForegroundGroup.HasThisProcess())
+        // A terminal sends its Ctrl+C and Ctrl+\ to the program too; a second one would look like impatience.
+        if (signal is PosixSignal.SIGINT or PosixSignal.SIGQUIT && ForegroundGroup.HasThisProcess())
             return;
         lock (_gate)
         {

@@ -50,6 +50,9 @@ internal sealed class Printer(Terminal terminal, bool isJson)
             Tell(() => Console.Error.WriteLine(text));
     }
 
+    /// <summary>It has worked, but perhaps not as it was meant.</summary>
+    public void Warn(string text) => Tell(() => Console.Error.WriteLine(isJson ? Encoding.UTF8.GetString(ObjectOf(json => json.WriteString("warning", text))) : text));
+
     /// <summary>Why it did not work, in one line.</summary>
     public void Problem(string code, string message)
     {

@@ -110,7 +110,7 @@ public sealed class FailureTests(NodeFixture fixture) : CommandTest(fixture.Node
     [InlineData("--timeout", "0", "--timeout")]
     [InlineData("--timeout", "60d", "at most 40d")]
     public async Task What_cannot_be_meant_is_refused(string option, string value, string part)
-        => AssertOneLine(await AdvoProcess.RunAsync(With(("ADVO_SHEET", null)), null, "get", "key", option, value), 2, part);
+        => AssertOneLine(await Run("get", "key", option, value), 2, part);
 
     /// <summary>Otherwise it would wait for whoever types, and for ever.</summary>
     [Theory]

@@ -62,9 +62,10 @@ public sealed class FileTests(NodeFixture fixture) : CommandTest(fixture.Node)
         var (file, link) = (FileOf("file"), FileOf("link"));
         await File.WriteAllTextAsync(file, "before");
         File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite);
-        File.CreateSymbolicLink(link, file);
+        File.CreateSymbolicLink(link, "file");
 
-        await Do("export", link);
+        await using var advo = AdvoProcess.StartInShell(Variables, $"cd {Path.GetDirectoryName(link)} && exec {AdvoProcess.CommandLine} export link");
+        Assert.Equal(0, (await advo.WaitAsync()).Code);
 
         Assert.Equal("{\"key\":\"a\",\"value\":1}\n", await File.ReadAllTextAsync(file));
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(file));
@@ -169,12 +170,14 @@ public sealed class FileTests(NodeFixture fixture) : CommandTest(fixture.Node)
         Assert.Equal(Enumerable.Range(1_000, 4_000).Select(static i => $"{{\"key\":\"k{i % 4_000}\",\"value\":{i}}}"), exported.Split('\n'));
     }
 
-    [Fact]
-    public async Task More_than_the_sheet_holds_is_not_lost_in_silence()
+    [Theory]
+    [InlineData("set 10002 of 10002")]
+    [InlineData("""{"read":10002,"set":10002,"failed":0}""", "--json")]
+    public async Task More_than_the_sheet_holds_is_not_lost_in_silence(string report, params string[] options)
     {
         var lines = string.Concat(Enumerable.Range(0, 10_002).Select(static i => $"{{\"key\":\"k{i}\",\"value\":{i}}}\n"));
-        var result = await RunWith(lines, "import", "-");
-        Assert.Equal((0, "set 10002 of 10002"), (result.Code, result.Text));
+        var result = await RunWith(lines, ["import", "-", .. options]);
+        Assert.Equal((0, report), (result.Code, result.Text));
         Assert.Contains("the sheet holds 10000 entries", result.Error, StringComparison.Ordinal);
         Assert.StartsWith("{\"key\":\"k2\"", await Do("export"), StringComparison.Ordinal);
     }

@@ -31,6 +31,16 @@ public sealed class LockLossTests : CommandTest
     }
 
     [Fact]
+    public async Task The_program_is_told_to_end_although_nobody_reads_the_error_stream()
+    {
+        var pipe = FileOf("pipe");
+        // It fills the pipe, and makes room only when it is told to end.
+        var script = $"trap 'head -c 4096 {pipe} > /dev/null; exit 7' TERM; dd if=/dev/zero of={pipe} bs=4096 oflag=nonblock 2> /dev/null; echo began; while :; do sleep 0.05; done";
+        var result = await LoseAsync(() => AdvoProcess.StartInShell(Variables, $"mkfifo {pipe}; exec {AdvoProcess.CommandLine} lock job -- sh -c \"{script}\" 2<> {pipe}"));
+        Assert.Equal(7, result.Code);
+    }
+
+    [Fact]
     public async Task A_program_that_does_not_listen_is_killed()
     {
         var result = await LoseAsync(["lock", "job", "--grace", "200ms"], "trap '' TERM; echo began; while :; do sleep 0.05; done");
@@ -56,14 +66,17 @@ public sealed class LockLossTests : CommandTest
         Assert.Equal((0, "began\ndone\n"), (result.Code, result.Output));
     }
 
-    private async Task<AdvoResult> LoseAsync(string[] command, string script, Func<AdvoProcess, Task>? afterwards = null)
+    private Task<AdvoResult> LoseAsync(string[] command, string script, Func<AdvoProcess, Task>? afterwards = null)
+        => LoseAsync(() => Start([.. command, "--", "sh", "-c", script]), afterwards);
+
+    private async Task<AdvoResult> LoseAsync(Func<AdvoProcess> start, Func<AdvoProcess, Task>? afterwards = null)
     {
         using (_folder)
         await using (_node)
         {
             _node.Start();
             await _node.WaitUntilReady();
-            await using var process = Start([.. command, "--", "sh", "-c", script]);
+            await using var process = start();
             await process.UntilOutput("began");
             _node.Kill();
             if (afterwards is not null)

@@ -44,6 +44,8 @@ public sealed class LockTests(NodeFixture fixture) : CommandTest(fixture.Node)
     [Theory]
     [InlineData("TERM", 15)]
     [InlineData("INT", 2)]
+    [InlineData("QUIT", 3)]
+    [InlineData("HUP", 1)]
     public async Task A_signal_is_passed_on_and_the_lock_is_free(string signal, int number)
     {
         await using var first = Start("lock", "job", "--", "sh", "-c", $"trap 'echo told; exit {number}' {signal}; echo began; while :; do sleep 0.05; done");

@@ -70,8 +70,8 @@ internal sealed class AdvoProcess : IAsyncDisposable
 
     private static AdvoProcess Start(IReadOnlyDictionary<string, string> variables, string[] command)
     {
-        // A test run that is a background job of a shell ignores SIGINT, and its children would too. One on a terminal would have advo leave Ctrl+C to that.
-        var start = new ProcessStartInfo("setsid", ["env", "--default-signal=INT", .. command])
+        // A test run that is a background job of a shell ignores these signals, and its children would too. One on a terminal would have advo leave Ctrl+C to that.
+        var start = new ProcessStartInfo("setsid", ["env", "--default-signal=INT,QUIT,HUP", .. command])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,

@@ -62,6 +62,7 @@ public sealed class ShellTests(NodeFixture fixture) : CommandTest(fixture.Node)
     [Theory]
     [InlineData("TERM", "lock job -- sh -c 'echo began >&2; exec sleep 600'", "began")]
     [InlineData("INT", "lock job -- sh -c 'echo began >&2; exec sleep 600'", "began")]
+    [InlineData("QUIT", "lock job -- sh -c 'ulimit -c 0; echo began >&2; exec sleep 600'", "began")]
     [InlineData("TERM", "watch", "watching")]
     public async Task A_signal_ends_a_script_and_the_exit_code_tells(string signal, string line, string sign)
     {
