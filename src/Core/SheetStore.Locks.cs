@@ -18,7 +18,7 @@ public sealed partial class SheetStore
 
         // A lock that is due has not ended yet for those who wait for it: they come before whoever asks now.
         while (locks.TryFind(key.Span, out var due) && due.ExpiresAt <= Now)
-            FreeLock(due);
+            FreeLock(due, asksAgain: session);
 
         if (!locks.TryFind(key.Span, out var held))
         {
@@ -39,8 +39,8 @@ public sealed partial class SheetStore
         return Given(held);
     }
 
-    /// <summary>Frees the lock and gives it to the first who still waits for it.</summary>
-    internal void FreeLock(HeldLock held)
+    /// <summary>Frees the lock and gives it to the first who still waits for it. Who asks again is not told that the earlier wait is over: that would pass for the answer.</summary>
+    internal void FreeLock(HeldLock held, Session? asksAgain = null)
     {
         Expiry.Remove(held);
         held.Sheet.Locks.Free(held);
@@ -53,7 +53,7 @@ public sealed partial class SheetStore
                 TakeLock(first.Session, first.Key, first.TtlMs).Waiters = held.Waiters;
                 return;
             }
-            EndWait(first);
+            EndWait(first, isTold: first.Session != asksAgain);
         }
     }
 
@@ -94,11 +94,14 @@ public sealed partial class SheetStore
 
     private Reply Given(HeldLock held) => new(Refusal.None, LogIndex.Later(CommandIndex, held.Token), held.Token.Value);
 
-    /// <summary>Tells a waiter that it waited long enough.</summary>
-    private void EndWait(LockWaiter waiter)
+    /// <summary>Of a waiter that has waited long enough. It takes an index, told or not.</summary>
+    private void EndWait(LockWaiter waiter, bool isTold = true)
     {
         StopWaiting(waiter.Session);
-        Record(EventKind.LockWaitExpired, waiter.Sheet, waiter.Session.Id, waiter.Key);
+        if (isTold)
+            Record(EventKind.LockWaitExpired, waiter.Sheet, waiter.Session.Id, waiter.Key);
+        else
+            TakeIndex();
     }
 
     private void RecordLock(EventKind kind, HeldLock held)

@@ -226,6 +226,25 @@ public sealed class LockQueueTests
         Assert.Equal(Cyd, Holder(scene));
     }
 
+    /// <summary>It would be taken for the answer to the new request, and the lock come unannounced.</summary>
+    [Fact]
+    public void Who_asks_again_is_not_told_that_the_earlier_wait_is_over()
+    {
+        var scene = With(Ann, Bob, Cyd);
+        scene.When(Order.Lock("l", ttlMs: 50), Ann);
+        scene.When(Order.Await("l", waitMs: 50), Bob);
+        scene.When(Order.Await("l"), Cyd);
+        // Both are due, behind more than one advance ends.
+        scene.Store.Now = new(50);
+
+        var again = scene.When(Order.Await("l"), Bob);
+
+        Assert.Equal((true, Cyd), (again.Reply.IsQueued, Holder(scene)));
+        // Its end still has an index, so that stored logs give the same tokens.
+        Assert.Equal(again.Reply.Index.Value + 2, again.Events[^1].Lock?.Token.Value);
+        Assert.Equal(["LockFreed l", "LockTaken l"], again.Told);
+    }
+
     [Fact]
     public void A_session_that_asks_for_another_lock_has_given_up_its_place()
     {
