@@ -124,7 +124,8 @@ internal sealed class MembershipChanges(
         }
     }
 
+    /// <summary>That for clients does not count: it may be a load balancer's.</summary>
     private static bool SharesAnAddress(ClusterMember left, ClusterMember right)
-        => (left.RaftHost, left.RaftPort) == (right.RaftHost, right.RaftPort)
-            || string.Equals(left.ClientUrl, right.ClientUrl, StringComparison.OrdinalIgnoreCase);
+        => string.Equals(left.RaftAddress, right.RaftAddress, StringComparison.OrdinalIgnoreCase)
+            || string.Equals(left.LinkAddress.Authority, right.LinkAddress.Authority, StringComparison.OrdinalIgnoreCase);
 }

@@ -45,6 +45,18 @@ public sealed class MembershipChangesTests : IDisposable
         Assert.Equal(before.Version, expected);
     }
 
+    [Theory]
+    [InlineData("n2", "ws://n1", "ws://n2:8081/node", null)]
+    [InlineData("n2", "ws://n2", "ws://n1:8081/node", "n1 has the same address")]
+    [InlineData("N1", "ws://n2", "ws://n2:8081/node", "n1 has the same address")]
+    public async Task Members_may_share_the_address_for_clients_and_no_other(string raftHost, string clients, string link, string? problem)
+    {
+        await using var leader = await OneOfThree.OpenAsync();
+        var changes = ChangesOf(Found("n1"), () => leader.Lead());
+
+        Assert.Equal(problem, await changes.PlaceAsync(new("n2", raftHost, 7000, clients, new(link)), default));
+    }
+
     private MemberDirectory Found(params string[] names)
     {
         var members = MemberDirectory.Open(new() { Name = "n1", Members = [.. names.Select(Member)], DataDirectory = _folder.Path, Secret = new byte[16] });
