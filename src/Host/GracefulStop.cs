@@ -24,24 +24,27 @@ internal static class GracefulStop
         app.Logger.Stopping();
         await services.Node.HandOverAsync(HandOverLimit);
         services.Broadcaster.SendAllAway(CloseCodes.GoingAway, Refusals.StoppingReason, ClientsLimit + RefusalLimit);
-        if (!await IsSoonAsync(() => services.Broadcaster.Connections == 0, ClientsLimit))
+        var leaving = UntilAsync(AreClientsGone, ClientsLimit);
+        await UntilAsync(() => AreClientsGone() || services.Node.IsDeserted, ClientsLimit);
+        if (!AreClientsGone())
         {
             // Without a majority nothing is ever answered; then that is the answer.
             services.Node.GiveUp();
-            await IsSoonAsync(() => services.Broadcaster.Connections == 0, RefusalLimit);
+            await Task.WhenAll(leaving, UntilAsync(AreClientsGone, RefusalLimit));
         }
-        await IsSoonAsync(() => services.AllHaveLeft, LeftLimit);
+        await UntilAsync(() => services.AllHaveLeft || services.Node.IsDeserted, LeftLimit);
         await services.Node.LeaveLastAsync(OthersLimit);
         using var limit = new CancellationTokenSource(ServerLimit);
         await app.StopAsync(limit.Token);
         app.Logger.Stopped();
+
+        bool AreClientsGone() => services.Broadcaster.Connections == 0;
     }
 
-    private static async Task<bool> IsSoonAsync(Func<bool> isSo, TimeSpan limit)
+    private static async Task UntilAsync(Func<bool> isSo, TimeSpan limit)
     {
         using var late = new CancellationTokenSource(limit);
         while (!isSo() && !late.IsCancellationRequested)
             await Task.Delay(LookEvery);
-        return isSo();
     }
 }

@@ -137,6 +137,9 @@ public sealed partial class CacheNode : IAsyncDisposable
     /// <summary>Whether no majority has answered this node for <see cref="NodeOptions.Isolation"/>: then it takes nothing from clients.</summary>
     public bool IsCutOff => _majority.IsCutOff;
 
+    /// <summary>Whether this node leads and all its followers have gone: nothing is committed unless one comes back.</summary>
+    public bool IsDeserted => _raft is { IsDeserted: true };
+
     internal LeaderTerm? Leading { get; private set; }
 
     private IReadRoute? Route { get; set; }

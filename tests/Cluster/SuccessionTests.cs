@@ -67,6 +67,20 @@ public sealed class SuccessionTests(ITestOutputHelper output) : ClusterTest(outp
         await writing;
     }
 
+    [Fact]
+    public async Task A_leader_that_stops_waits_for_no_followers_that_have_gone()
+    {
+        var leader = await Cluster.WaitForLeader();
+        await using var client = await Open(leader);
+        await Task.WhenAll(Cluster.Nodes.Remove(leader).Select(follower => follower.Stop()));
+        var writing = client.Set("k", 1);
+        await Eventually.Until("it is taken", async () => (await leader.Metrics()).GetValueOrDefault("advocache_requests_total{action=\"set\"}") == 1);
+
+        await AllStop([leader]);
+
+        Assert.Equal("unavailable", (await writing).GetProperty("code").GetString());
+    }
+
     /// <summary>It has no clients, so nothing but the others keeps it.</summary>
     [Fact]
     public async Task Who_takes_over_while_all_stop_stays_until_the_others_have_gone()

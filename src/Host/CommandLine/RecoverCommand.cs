@@ -42,7 +42,7 @@ internal static class RecoverCommand
         await output.WriteLineAsync($"{loaded.Settings.Node} will start the cluster over with the state in {loaded.Settings.DataDirectory}. Its members:");
         foreach (var member in members)
             await output.WriteLineAsync($"  {member.Name}, Raft port {member.RaftHost}:{member.RaftPort}, clients at {member.ClientUrl}");
-        await output.WriteLineAsync("Start it now. Empty the data directories of all other members before you start them: they join by themselves.");
+        await output.WriteLineAsync("Start it now. Keep copies of the other members' logs until it is ready, and start them with empty data directories: they join by themselves.");
         return ExitCode.Fine;
     }
 }

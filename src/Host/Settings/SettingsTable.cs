@@ -57,7 +57,7 @@ public static class SettingsTable
             "The port on which Raft listens, where that is not the one the other nodes connect to. Empty: this member's port.",
             (s, text) => HostAndPort.TryParsePort(text, out var port) && port > 0 ? s with { RaftPort = port } : null),
         Text("ADVO_DATA_DIR", "./.data/NODE", "a directory that this node can write and no other node uses",
-            "Where the log and its snapshots live. NODE stands for the node's name.",
+            "Where the log and its snapshots live. If it is not set, NODE stands for the node's name.",
             (s, text) => text.Contains('\0', StringComparison.Ordinal) ? null : s with { DataDirectory = text }),
         Whole("ADVO_ELECTION_TIMEOUT_MS", 300, 100, 60_000,
             "The shortest silence of the leader after which a node stands for election; the longest is twice that. The same on all nodes: one with a shorter one than the others unseats leaders.",

@@ -69,7 +69,12 @@ internal sealed class RaftNode : RaftCluster<RaftMember>
     internal bool Leads => Leader is { IsRemote: false };
 
     /// <summary>It leads, and others are there.</summary>
-    internal bool LeadsOthers => Leads && Others.Any(static other => other.Session is { IsOpen: true });
+    internal bool LeadsOthers => Leads && IsAnotherThere;
+
+    /// <summary>It leads and needs others for a majority, but all their connections have ended.</summary>
+    internal bool IsDeserted => Leads && Others is not [] && !IsAnotherThere;
+
+    private bool IsAnotherThere => Others.Any(static other => other.Session is { IsOpen: true });
 
     /// <summary>Cancelled when Raft stops on this node.</summary>
     internal CancellationToken Stopping => LifecycleToken;
