@@ -56,6 +56,9 @@ public sealed class SuccessionTests(ITestOutputHelper output) : ClusterTest(outp
     [Fact]
     public async Task Nodes_that_all_stop_under_load_wait_for_no_successor()
     {
+        // A node that stops waits for the check of a password, which gives way to all other work. So each knows it before the load begins.
+        foreach (var node in Cluster.Nodes)
+            await (await Open(node)).DisposeAsync();
         var clock = new AckClock();
         using var stop = new CancellationTokenSource();
         var writers = Enumerable.Range(0, Writers).Select(i => new StubbornWriter(Cluster, Sheet, Password, i, clock)).ToArray();
