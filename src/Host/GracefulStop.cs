@@ -20,7 +20,7 @@ internal static class GracefulStop
 
     internal static async Task RunAsync(WebApplication app, ConnectionServices services)
     {
-        services.IsStopping = true;
+        await services.Stopping.CancelAsync();
         app.Logger.Stopping();
         await services.Node.HandOverAsync(HandOverLimit);
         services.Broadcaster.SendAllAway(CloseCodes.GoingAway, Refusals.StoppingReason, ClientsLimit + RefusalLimit);

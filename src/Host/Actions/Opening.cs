@@ -34,20 +34,30 @@ internal static class Opening
         else if (!request.Replaces.IsEmpty && SessionName.Parse(request.Replaces.Span) is null)
             connection.Refuse(ErrorCode.BadRequest, "replaces must be the session of an earlier open"u8);
         else
-            await OpenAsync(connection, request, request.Sheet.ToArray(), Encoding.UTF8.GetString(request.Password.Span));
+            await OpenUnlessStoppingAsync(connection, request);
     }
 
-    private static async Task OpenAsync(ClientConnection connection, Request request, byte[] name, string password)
+    /// <summary>A node that stops waits for no password: checking those gives way to all other work.</summary>
+    private static async Task OpenUnlessStoppingAsync(ClientConnection connection, Request request)
+    {
+        var stopping = connection.Services.Stopping.Token;
+        try
+        {
+            await OpenAsync(connection, request, request.Sheet.ToArray(), Encoding.UTF8.GetString(request.Password.Span), stopping);
+        }
+        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
+        {
+            connection.Refuse(ErrorCode.Unavailable, "unavailable: this node stops, use another"u8);
+            connection.EndWith(CloseCodes.GoingAway, Refusals.StoppingReason);
+        }
+    }
+
+    private static async Task OpenAsync(ClientConnection connection, Request request, byte[] name, string password, CancellationToken stopping)
     {
         var services = connection.Services;
         var node = services.Node;
         connection.MayComeBack = request.Linger;
-        if (services.IsStopping)
-        {
-            connection.Refuse(ErrorCode.Unavailable, "unavailable: this node stops, use another"u8);
-            connection.EndWith(CloseCodes.GoingAway, Refusals.StoppingReason);
-            return;
-        }
+        stopping.ThrowIfCancellationRequested();
         // Without this, a lagging follower would verify against the password of a sheet that is gone.
         if (!await node.PassReadBarrierAsync())
         {
@@ -65,8 +75,8 @@ internal static class Opening
         for (var attempt = 0; attempt < MaxAttempts; attempt++)
         {
             if (hash is null)
-                hash = await services.Passwords.HashAsync(name, password);
-            else if (await services.Passwords.VerifyAsync(password, hash) is var verified && verified is not true)
+                hash = await services.Passwords.HashAsync(name, password).WaitAsync(stopping);
+            else if (await services.Passwords.VerifyAsync(password, hash).WaitAsync(stopping) is var verified && verified is not true)
             {
                 RefusePassword(connection, isWrong: verified is false);
                 return;

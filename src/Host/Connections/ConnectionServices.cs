@@ -15,7 +15,6 @@ internal sealed class ConnectionServices
     private int _admitted;
     private int _leaving;
     private string? _chosenUrl;
-    private volatile bool _isStopping;
 
     internal ConnectionServices(Settings settings, CacheNode node, Broadcaster broadcaster, PasswordWorkers passwords, OutboxWriters writers)
     {
@@ -53,12 +52,10 @@ internal sealed class ConnectionServices
 
     internal ClientCounts Counts { get; } = new();
 
-    /// <summary>The node stops soon: it takes no new clients.</summary>
-    internal bool IsStopping
-    {
-        get => _isStopping;
-        set => _isStopping = value;
-    }
+    /// <summary>Cancelled when the node stops soon: it takes no new clients. Needs no disposal, as it has no timer.</summary>
+    internal CancellationTokenSource Stopping { get; } = new();
+
+    internal bool IsStopping => Stopping.IsCancellationRequested;
 
     /// <summary>Takes on one more connection; false: there are as many as there may be. Those count until their last answers are taken.</summary>
     internal bool TryAdmit()
