@@ -10,7 +10,7 @@ const LONE_SURROGATE = /\p{Surrogate}/u;
 const open = ({ sheet, password, createSheet }, fields) => write('open', { sheet, password, create: createSheet ? undefined : false, linger: true, ...fields });
 
 /** `replaces` is the last session that anything was sent in: nothing of that may come late. */
-export const openRequest = (options, { index, epoch }, replaces) => open(options, options.localCopy ? { since: index, epoch, replaces } : { subscribe: false, replaces });
+export const openRequest = (options, { index, epoch }, replaces) => (options.localCopy ? open(options, { since: index, epoch, replaces }) : quietOpenRequest(options, replaces));
 
 /** Nothing is heard on the connection but answers. */
 export const quietOpenRequest = (options, replaces) => open(options, { subscribe: false, replaces });

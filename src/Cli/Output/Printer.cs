@@ -41,7 +41,7 @@ internal sealed class Printer(Terminal terminal, bool isJson)
     }
 
     /// <summary>One object on one line.</summary>
-    public void Json(Action<Utf8JsonWriter> fields) => Line(Encoding.UTF8.GetString(ObjectOf(fields)));
+    public void Json(Action<Utf8JsonWriter> fields) => Line(ObjectOf(fields));
 
     /// <summary>Something that is no result: how it goes, a hint.</summary>
     public void Note(string text)
@@ -51,7 +51,7 @@ internal sealed class Printer(Terminal terminal, bool isJson)
     }
 
     /// <summary>It has worked, but perhaps not as it was meant.</summary>
-    public void Warn(string text) => Tell(() => Console.Error.WriteLine(isJson ? Encoding.UTF8.GetString(ObjectOf(json => json.WriteString("warning", text))) : text));
+    public void Warn(string text) => Tell(() => Console.Error.WriteLine(isJson ? ObjectOf(json => json.WriteString("warning", text)) : text));
 
     /// <summary>Why it did not work, in one line.</summary>
     public void Problem(string code, string message)
@@ -59,11 +59,11 @@ internal sealed class Printer(Terminal terminal, bool isJson)
         var line = message.ReplaceLineEndings(" ");
         if (isJson)
         {
-            Tell(() => Console.Error.WriteLine(Encoding.UTF8.GetString(ObjectOf(json =>
+            Tell(() => Console.Error.WriteLine(ObjectOf(json =>
             {
                 json.WriteString("error", line);
                 json.WriteString("code", code);
-            }))));
+            })));
         }
         else if (terminal.IsError && !terminal.WantsPlain)
         {
@@ -118,10 +118,10 @@ internal sealed class Printer(Terminal terminal, bool isJson)
         }
     }
 
-    private static byte[] ObjectOf(Action<Utf8JsonWriter> fields) => JsonText.Write(json =>
+    private static string ObjectOf(Action<Utf8JsonWriter> fields) => Encoding.UTF8.GetString(JsonText.Write(json =>
     {
         json.WriteStartObject();
         fields(json);
         json.WriteEndObject();
-    });
+    }));
 }

@@ -55,14 +55,16 @@ public sealed class FileTests(NodeFixture fixture) : CommandTest(fixture.Node)
         return told.RootElement.GetProperty("ttlMs").GetInt64();
     }
 
-    [Fact]
-    public async Task An_export_takes_the_place_of_a_file_as_it_was_meant()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_export_takes_the_place_of_a_file_as_it_was_meant(bool isLinkRelative)
     {
         await Do("set", "a", "1");
         var (file, link) = (FileOf("file"), FileOf("link"));
         await File.WriteAllTextAsync(file, "before");
         File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite);
-        File.CreateSymbolicLink(link, "file");
+        File.CreateSymbolicLink(link, isLinkRelative ? "file" : file);
 
         await using var advo = AdvoProcess.StartInShell(Variables, $"cd {Path.GetDirectoryName(link)} && exec {AdvoProcess.CommandLine} export link");
         Assert.Equal(0, (await advo.WaitAsync()).Code);
