@@ -80,6 +80,9 @@ internal static partial class LogLines
     [LoggerMessage(156, LogLevel.Error, "The disk under the log of this leader does not answer: it lets another node lead until it does")]
     internal static partial void HangingLeaderStepsAside(this ILogger logger);
 
+    [LoggerMessage(157, LogLevel.Warning, "Nobody has taken over after term {Term}: this node stands again before it stops")]
+    internal static partial void NobodyTookOver(this ILogger logger, long term);
+
     [LoggerMessage(160, LogLevel.Error, "STATES DIFFER as of log entry {Entry} (change {Index}): {Digests}. Nobody can tell which of these nodes is wrong, so none stops")]
     internal static partial void StatesDiffer(this ILogger logger, long entry, long index, string digests);
 

@@ -56,9 +56,6 @@ public sealed class SuccessionTests(ITestOutputHelper output) : ClusterTest(outp
     [Fact]
     public async Task Nodes_that_all_stop_under_load_wait_for_no_successor()
     {
-        // A node that stops waits for the check of a password, which gives way to all other work. So each knows it before the load begins.
-        foreach (var node in Cluster.Nodes)
-            await (await Open(node)).DisposeAsync();
         var clock = new AckClock();
         using var stop = new CancellationTokenSource();
         var writers = Enumerable.Range(0, Writers).Select(i => new StubbornWriter(Cluster, Sheet, Password, i, clock)).ToArray();
@@ -77,11 +74,34 @@ public sealed class SuccessionTests(ITestOutputHelper output) : ClusterTest(outp
         await using var client = await Open(leader);
         await Task.WhenAll(Cluster.Nodes.Remove(leader).Select(follower => follower.Stop()));
         var writing = client.Set("k", 1);
-        await Eventually.Until("it is taken", async () => (await leader.Metrics()).GetValueOrDefault("advocache_requests_total{action=\"set\"}") == 1);
+        await HasTakenSets(leader, 1);
 
         await AllStop([leader]);
 
         Assert.Equal("unavailable", (await writing).GetProperty("code").GetString());
+    }
+
+    /// <summary>The only one who can promise lacks entries.</summary>
+    [Fact]
+    public async Task A_leader_whose_successor_cannot_be_elected_leads_again_and_answers_what_it_took()
+    {
+        const int Missed = 200;
+        var value = new string('v', 100_000);
+        var leader = await Cluster.WaitForLeader();
+        var followers = Cluster.Nodes.Remove(leader);
+        await using var client = await Open(leader);
+        followers[0].Pause();
+        await client.Pipeline(Missed, _ => new { action = "set", key = "k", value }, (_, reply) => Assert.True(reply.Succeeded()));
+        followers[1].Kill();
+        var writing = client.Set("k", "last");
+        await HasTakenSets(leader, Missed + 1);
+
+        leader.Terminate();
+        await Eventually.Until("it has begun", () => leader.Output.Contains("INFO  stopping", StringComparison.Ordinal), seen: () => leader.Output);
+        followers[0].Resume();
+
+        Assert.True((await writing).Succeeded());
+        Assert.Equal(0, await leader.WaitForExit(Patience));
     }
 
     /// <summary>It has no clients, so nothing but the others keeps it.</summary>
@@ -93,6 +113,9 @@ public sealed class SuccessionTests(ITestOutputHelper output) : ClusterTest(outp
         await HandsOver(leader);
         await AllStop(Cluster.Nodes.Remove(leader));
     }
+
+    private static Task HasTakenSets(NodeProcess node, int count) =>
+        Eventually.Until("it is taken", async () => (await node.Metrics()).GetValueOrDefault("advocache_requests_total{action=\"set\"}") == count);
 
     private static Task HandsOver(NodeProcess leader) =>
         Eventually.Until("it hands over", () => leader.Output.Contains("gives the leadership", StringComparison.Ordinal), seen: () => leader.Output);

@@ -16,6 +16,9 @@ internal sealed class Succession(RaftNode raft, NodeOptions options)
     private const int AtOnceMs = 1;
     private static readonly TimeSpan LookAgainAfter = TimeSpan.FromMilliseconds(10);
 
+    /// <summary>Longer than the usual election timeouts, and shorter than a node that stops waits for the answers to its clients.</summary>
+    private static readonly TimeSpan LeadAgainAfter = TimeSpan.FromSeconds(1);
+
     private readonly SemaphoreSlim _changing = new(1);
     private readonly Lock _gate = new();
 
@@ -34,7 +37,7 @@ internal sealed class Succession(RaftNode raft, NodeOptions options)
     private bool HasPromiseToKeep => _promised != RaftMessage.NoTerm && (raft.Term == _promised || (raft.Term == _promised + 1 && raft.Leader is null));
 
     /// <summary>
-    /// To be called when this node stops. True: it led, and another node takes over. False: it did not lead, or it goes on leading, because the others stop as well or do not answer.
+    /// To be called when this node stops. True: it led, and another node takes over. False: it did not lead, or it goes on leading, because the others stop as well, do not answer or cannot be elected.
     /// </summary>
     internal async Task<bool> StopAsync(CancellationToken token)
     {
@@ -48,7 +51,7 @@ internal sealed class Succession(RaftNode raft, NodeOptions options)
         if (hasSuccessor)
             raft.Lines.SteppingAside(raft.LedTerm);
         await StepAsideAsync(token);
-        return hasSuccessor;
+        return hasSuccessor && await IsSucceededAsync(raft.LedTerm, token);
     }
 
     /// <summary>Whether this node will take over when the leader of that term leaves.</summary>
@@ -121,7 +124,23 @@ internal sealed class Succession(RaftNode raft, NodeOptions options)
         return false;
     }
 
-    /// <summary>Lets the follower's timer run out. The library starts it anew when a node that stood aside returns, and has no other way.</summary>
+    /// <summary>
+    /// Waits for the next leader. If not even an election begins, this node stands again, since nobody's log is longer: who has promised may lack entries, and who has them may stop.
+    /// </summary>
+    private async Task<bool> IsSucceededAsync(long term, CancellationToken token)
+    {
+        for (var began = new Timestamp(); raft.Term == term && began.Elapsed < LeadAgainAfter;)
+            await Task.Delay(LookAgainAfter, token);
+        if (raft.Term == term)
+        {
+            raft.Lines.NobodyTookOver(term);
+            await ReturnAndStandAsync(token);
+        }
+        while (raft.Leader is null)
+            await Task.Delay(LookAgainAfter, token);
+        return !raft.Leads;
+    }
+
     private async Task StandAsync(long term)
     {
         try
@@ -131,16 +150,8 @@ internal sealed class Succession(RaftNode raft, NodeOptions options)
             {
                 if (Interlocked.CompareExchange(ref _left, RaftMessage.NoTerm, term) != term || raft.Term != term || !IsLeaderForgotten || raft.Standby)
                     return;
-                var usual = SetElectionTimeout(AtOnceMs);
-                try
-                {
-                    if (await raft.EnableStandbyModeAsync(raft.Stopping))
-                        await raft.RevertToNormalModeAsync(raft.Stopping);
-                }
-                finally
-                {
-                    SetElectionTimeout(usual);
-                }
+                if (await raft.EnableStandbyModeAsync(raft.Stopping))
+                    await ReturnAndStandAsync(raft.Stopping);
             }
             finally
             {
@@ -150,6 +161,20 @@ internal sealed class Succession(RaftNode raft, NodeOptions options)
         catch (Exception ended) when (ended is OperationCanceledException or ObjectDisposedException)
         {
             // This node stops.
+        }
+    }
+
+    /// <summary>Lets the follower's timer run out. The library starts it anew when a node that stood aside returns, and has no other way.</summary>
+    private async Task ReturnAndStandAsync(CancellationToken token)
+    {
+        var usual = SetElectionTimeout(AtOnceMs);
+        try
+        {
+            await raft.RevertToNormalModeAsync(token);
+        }
+        finally
+        {
+            SetElectionTimeout(usual);
         }
     }
 
