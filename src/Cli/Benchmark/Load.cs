@@ -35,7 +35,7 @@ internal sealed class Load(LoadPlan plan, IReadOnlyList<AdvoCacheClient> clients
             try
             {
                 if (isGet)
-                    await client.FetchAsync(key, CancellationToken.None);
+                    result.Misses += await client.FetchAsync(key, CancellationToken.None) is null ? 1 : 0;
                 else
                     await client.SetRawAsync(key, _value, token: CancellationToken.None);
                 (isGet ? result.Gets : result.Sets).Add((long)Stopwatch.GetElapsedTime(began).TotalMicroseconds);

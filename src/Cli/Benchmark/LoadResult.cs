@@ -7,6 +7,9 @@ internal sealed class LoadResult
 
     public Histogram Gets { get; } = new();
 
+    /// <summary>Gets that found no value, and so carried none.</summary>
+    public long Misses { get; set; }
+
     public long Failed { get; set; }
 
     /// <summary>Why the first that failed did.</summary>
@@ -20,6 +23,7 @@ internal sealed class LoadResult
     {
         Sets.Add(other.Sets);
         Gets.Add(other.Gets);
+        Misses += other.Misses;
         Failed += other.Failed;
         Failure ??= other.Failure;
     }

@@ -22,7 +22,7 @@ internal static class BenchCommand
         var valueBytes = Numbers.Option("--value-bytes", "The length of the values.", 0, MaxValueBytes, 64);
         var gets = Numbers.Option("--gets", "How many of a hundred requests are gets, each asked of the cluster; the others are sets.", 0, 100, 50);
         var keys = Numbers.Option("--keys", "Over how many keys.", 1, MaxKeys, 1_000);
-        var command = new Command("bench", "Measures sets and gets, in a sheet of its own that ends with it.");
+        var command = new Command("bench", "Measures sets and gets, in a sheet of its own that ends with it. Its values share the cluster's memory: where that runs out, other sheets may lose entries.");
         foreach (var option in (Option[])[connections, underWay, seconds, valueBytes, gets, keys])
             command.Add(option);
         calls.Run(command, call => RunAsync(call, new()
@@ -59,6 +59,8 @@ internal static class BenchCommand
             Print(call.Printer, plan, result);
         else
             call.Printer.Table(Headers, [RowOf("set", result.Sets, result), RowOf("get", result.Gets, result), AllOf(result)]);
+        if (result.Misses > 0)
+            call.Printer.Note($"{result.Misses} of the gets found no value: the sheet starts empty");
         if (result.Failed > 0)
             throw CommandException.Unavailable($"{result.Failed} requests failed: {result.Failure}");
         // What was measured until then is worth showing, but it is not what was asked for.
@@ -90,6 +92,7 @@ internal static class BenchCommand
         json.WriteNumber("seconds", Math.Round(result.Elapsed.TotalSeconds, 3));
         json.WriteNumber("perSecond", Math.Round(result.PerSecond, 1));
         json.WriteNumber("failed", result.Failed);
+        json.WriteNumber("misses", result.Misses);
         foreach (var (name, times) in new[] { ("set", result.Sets), ("get", result.Gets) })
         {
             json.WriteStartObject(name);

@@ -5,8 +5,6 @@ namespace AdvoCache.Cli.Shell;
 /// <summary>Completes commands, their options, and keys that the near cache has.</summary>
 internal sealed class Completion(RootCommand root, Func<IEnumerable<string>> keys)
 {
-    public const int MaxWords = 200;
-
     /// <summary>Commands of which the first word is a key or the beginning of one.</summary>
     private static readonly HashSet<string> KeyCommands = new(StringComparer.Ordinal) { "get", "set", "set-null", "del", "del-prefix", "dump", "watch" };
 
@@ -25,10 +23,11 @@ internal sealed class Completion(RootCommand root, Func<IEnumerable<string>> key
             null => [],
             _ when word.StartsWith('-') => command.Options.Select(static option => option.Name).Append("--json"),
             _ when command.Subcommands.Count > 0 => command.Subcommands.Select(static sub => sub.Name).Concat(command == root ? ShellCommands : []),
-            _ when TakesKey(command, earlier) => keys(),
+            // Others choose the keys, and a terminal obeys control characters.
+            _ when TakesKey(command, earlier) => keys().Where(static key => !key.Any(char.IsControl)),
             _ => [],
         };
-        return new(from, [.. possible.Where(candidate => candidate.StartsWith(word, StringComparison.Ordinal)).Distinct().Take(MaxWords).Order(StringComparer.Ordinal).Select(Words.Quote)]);
+        return new(from, [.. possible.Where(candidate => candidate.StartsWith(word, StringComparison.Ordinal)).Distinct().Order(StringComparer.Ordinal).Select(Words.Quote)]);
     }
 
     private static bool TakesKey(Command command, IReadOnlyList<string> earlier)

@@ -11,7 +11,7 @@ namespace AdvoCache.Cli.Shell;
 /// </summary>
 internal static class Words
 {
-    private static readonly SearchValues<char> Special = SearchValues.Create(" \t\"'\\{[");
+    private static readonly SearchValues<char> Special = SearchValues.Create("\"'\\{[");
 
     /// <summary>The words, or the reason why there are none.</summary>
     public static (IReadOnlyList<string> Words, string? Problem) Split(string line)
@@ -43,7 +43,7 @@ internal static class Words
     /// <summary>The word so that <see cref="Split"/> gives it back.</summary>
     public static string Quote(string word)
     {
-        if (word.Length > 0 && !word.AsSpan().ContainsAny(Special))
+        if (word.Length > 0 && !word.AsSpan().ContainsAny(Special) && !word.Any(char.IsWhiteSpace))
             return word;
         return word.Contains('\'', StringComparison.Ordinal) ? $"\"{word.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"" : $"'{word}'";
     }

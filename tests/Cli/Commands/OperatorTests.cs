@@ -66,6 +66,13 @@ public sealed class OperatorTests(NodeFixture fixture) : CommandTest(fixture.Nod
     }
 
     [Fact]
+    public async Task A_benchmark_says_how_many_gets_found_nothing()
+    {
+        using var result = JsonDocument.Parse(await Do("bench", "--seconds", "1", "--gets", "100", "--json"));
+        Assert.Equal(result.RootElement.GetProperty("get").GetProperty("count").GetInt64(), result.RootElement.GetProperty("misses").GetInt64());
+    }
+
+    [Fact]
     public async Task A_benchmark_that_is_interrupted_shows_what_it_has_and_is_no_success()
     {
         const int Enough = 100;

@@ -9,7 +9,7 @@ namespace AdvoCache.Tests.Cli.Shell;
 
 public sealed class LineEditorTests : IDisposable
 {
-    private static readonly string[] Keys = ["user:1", "user:2", "two words", "zebra"];
+    private static readonly string[] Keys = ["user:1", "user:2", "two words", "zebra", "clear\e[2J", "face😀", "face😁", .. Enumerable.Range(0, 1_000).Select(static i => $"many:{i}"), "mask"];
 
     private readonly ScratchFolder _folder = new();
     private readonly Interrupts _interrupts = new();
@@ -53,6 +53,9 @@ public sealed class LineEditorTests : IDisposable
     [InlineData("set z<Tab>z<Tab>", "set zebra z")]
     [InlineData("get tw<Tab>", "get 'two words' ")]
     [InlineData("get 'two w<Tab>", "get 'two w")]
+    [InlineData("get cl<Tab>", "get cl")]
+    [InlineData("get f<Tab>", "get face")]
+    [InlineData("get m<Tab>", "get ma")]
     [InlineData("set --if<Tab>", "set --if-version ")]
     [InlineData("member r<Tab>", "member remove ")]
     [InlineData("nonsense z<Tab>", "nonsense z")]

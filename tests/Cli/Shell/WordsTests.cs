@@ -30,6 +30,7 @@ public sealed class WordsTests
     [InlineData("plain")]
     [InlineData("")]
     [InlineData("two words")]
+    [InlineData("no\u00A0break")]
     [InlineData("it's \"both\" \\")]
     [InlineData("{\"a\": 1}")]
     public void A_quoted_word_comes_back(string word) => Assert.Equal([word], Words.Split(Words.Quote(word)).Words);
