@@ -33,6 +33,13 @@ public abstract class ClusterTest(ITestOutputHelper output) : IAsyncLifetime
 
     protected Task<TestClient> Open(NodeProcess node) => TestClient.Open(node, Sheet, Password);
 
+    /// <summary>Sends SIGTERM, and waits until the node says that it stops.</summary>
+    protected static async Task BeginStop(NodeProcess node)
+    {
+        node.Terminate();
+        await Eventually.Until("it has begun", () => node.Output.Contains("INFO  stopping", StringComparison.Ordinal), seen: () => node.Output);
+    }
+
     /// <summary>For the notes of a run: shown with the test, and kept in measurements.txt beside the test assembly.</summary>
     protected void Report(string measurement)
     {

@@ -122,8 +122,7 @@ public sealed class StopTests(ITestOutputHelper output) : ClusterTest(output)
         Assert.Equal(1013, (await holder.Receive(CutOffLimit)).CloseCode);
 
         // Nothing can tell the log yet that the holder has gone.
-        stopping.Terminate();
-        await Eventually.Until("it has begun", () => stopping.Output.Contains("INFO  stopping", StringComparison.Ordinal), seen: () => stopping.Output);
+        await BeginStop(stopping);
         foreach (var other in others)
             other.Resume();
         Assert.Equal(0, await stopping.WaitForExit(StopLimit));
@@ -142,10 +141,9 @@ public sealed class StopTests(ITestOutputHelper output) : ClusterTest(output)
         await IsAnswered(early);
         foreach (var other in others)
             other.Pause();
-        stopping.Terminate();
+        await BeginStop(stopping);
 
         // It asks the others to take over, and they do not answer: time enough to knock.
-        await Eventually.Until("it has begun", () => stopping.Output.Contains("INFO  stopping", StringComparison.Ordinal), seen: () => stopping.Output);
         await using (var late = await RawWebSocket.Connect(stopping))
             Assert.Equal(1001, (await late.Receive()).CloseCode);
         await IsAnswered(early);

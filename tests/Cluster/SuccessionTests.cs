@@ -78,7 +78,7 @@ public sealed class SuccessionTests(ITestOutputHelper output) : ClusterTest(outp
 
         await AllStop([leader]);
 
-        Assert.Equal("unavailable", (await writing).GetProperty("code").GetString());
+        Assert.Equal("unavailable", (await writing).Text("code"));
     }
 
     /// <summary>The only one who can promise lacks entries.</summary>
@@ -96,8 +96,7 @@ public sealed class SuccessionTests(ITestOutputHelper output) : ClusterTest(outp
         var writing = client.Set("k", "last");
         await HasTakenSets(leader, Missed + 1);
 
-        leader.Terminate();
-        await Eventually.Until("it has begun", () => leader.Output.Contains("INFO  stopping", StringComparison.Ordinal), seen: () => leader.Output);
+        await BeginStop(leader);
         followers[0].Resume();
 
         Assert.True((await writing).Succeeded());
