@@ -3,7 +3,7 @@ import { HeldLock } from './held-lock.js';
 import { LockSession } from './lock-session.js';
 import { checkNames } from './options.js';
 import { checkText, wholeMs, wholeSeconds } from './requests.js';
-import { Closing, now, onAbort, pause, unlessAborted } from './timing.js';
+import { Closing, now, onAbort, pause, setTimer, unlessAborted } from './timing.js';
 import { Turns } from './turns.js';
 
 const FIRST_DELAY_MS = 20;
@@ -74,7 +74,7 @@ export class Locks {
         let session;
         const forget = onAbort(signal, () => session?.abandon(signal.reason));
         try {
-            attempt.replaces = await unlessAborted(this.#openings.take(() => {
+            attempt.replaces = await unlessAborted(this.#inTurn(attempt, () => {
                 signal.throwIfAborted();
                 session = this.#open(attempt, name);
                 return session.opened;
@@ -91,6 +91,19 @@ export class Locks {
         } finally {
             forget();
         }
+    }
+
+    /** Opens when few others do, unless the time for all attempts is over by then. */
+    #inTurn(attempt, open) {
+        const late = new AbortController();
+        const timer = setTimer(
+            () => late.abort(unavailable(`${MAX_OPENING} connections for locks are being opened already.`)),
+            attempt.waitsUntil + this.#options.requestTimeoutMs - now());
+        return unlessAborted(this.#openings.take(() => {
+            clearTimeout(timer);
+            late.signal.throwIfAborted();
+            return open();
+        }), late.signal);
     }
 
     #open(attempt, name) {

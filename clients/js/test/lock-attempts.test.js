@@ -1,15 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { deferred } from '../src/timing.js';
 import { hold, open, start } from './support/scripted-clients.js';
 
-/** A client whose attempts to take a lock meet these scripts. */
-async function clientWith(...attempts) {
-    const sheet = async (peer) => {
-        await peer.open();
-        await hold(peer);
-    };
-    return open(await start(sheet, ...attempts));
+/** The script of a client's first connection. */
+async function sheet(peer) {
+    await peer.open();
+    await hold(peer);
 }
+
+/** A client whose attempts to take a lock meet these scripts. */
+const clientWith = async (...attempts) => open(await start(sheet, ...attempts));
 
 /** The rest of a script: every request succeeds. */
 async function grant(peer, token, before = () => {}) {
@@ -65,4 +66,21 @@ test('The time that a connection takes is a part of the wait', async (t) => {
     await client.lock('job', { waitMs: 2_000 });
 
     assert.deepEqual(requests, [{ action: 'lock', key: 'job', lock_ttl: 30 }]);
+});
+
+test('A lock does not wait without end behind connections that are not opened', async () => {
+    const opens = deferred();
+    const stalled = async (peer) => {
+        await opens.promise;
+        await grant(peer, 1);
+    };
+    const node = await start(sheet, ...Array(8).fill(stalled), (peer) => grant(peer, 2));
+    const client = await open(node, { requestTimeoutMs: 1_000, connectTimeoutMs: 20_000 });
+    const first = Array.from({ length: 8 }, (_, number) => client.lock(`job ${number}`));
+
+    await assert.rejects(client.lock('late', { waitMs: 0 }), { code: 'unavailable' });
+
+    opens.resolve();
+    await Promise.all(first);
+    assert.equal((await client.lock('next')).token, 2, 'who has given up opens no connection');
 });
