@@ -18,14 +18,24 @@ public sealed partial class CacheNode
     /// <exception cref="IOException">The directory cannot be used, or a running node uses it.</exception>
     /// <exception cref="ForeignDataException">The directory belongs to another node.</exception>
     /// <exception cref="DivergedException">The directory's state was found to differ from the other nodes'.</exception>
-    public static IReadOnlyList<ClusterMember> Recover(NodeOptions options)
+    /// <exception cref="DamagedLogException">It has no log, or one that cannot be read.</exception>
+    public static async Task<IReadOnlyList<ClusterMember>> RecoverAsync(NodeOptions options)
     {
-        using var directoryLock = LockDirectory(options.DataDirectory);
+        await using var directoryLock = LockDirectory(options.DataDirectory);
         DivergedMark.ThrowIfPresent(options.DataDirectory);
         var members = MemberDirectory.Open(options);
         if (!members.IsAdmitted || !Directory.Exists(Path.Combine(options.DataDirectory, "log")))
             throw DamagedLogException.Nothing(options.DataDirectory);
         LogMark.ThrowIfGone(options.DataDirectory);
+        try
+        {
+            // The operator is about to give up the other logs for this one.
+            await StoredState.ReadAsync(options.DataDirectory);
+        }
+        catch (DamagedLogException damage)
+        {
+            throw damage.InRecovery(options.DataDirectory);
+        }
         members.Recover(DrawnId.Next(), options.Members);
         return members.Table.Members;
     }

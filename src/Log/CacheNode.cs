@@ -98,6 +98,7 @@ public sealed partial class CacheNode : IAsyncDisposable
         _store.Restore();
 
         _log = new(Path.Combine(options.DataDirectory, "log"), _store, _volume, failure => _store.Broken.TrySetResult(failure)) { Committed = _submissions.Work.Release };
+        _snapshots.ThrowIfDamagedBeyond(_log.LastEntryIndex);
         LogMark.Leave(options.DataDirectory);
         _reads = new(_store, () => Route, () => _raft?.IsNear is true, time, options.RequestTimeout, _logger);
         // Who has just joined, and says that it is ready, has heard from a majority too.

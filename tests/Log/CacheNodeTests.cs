@@ -71,6 +71,51 @@ public sealed class CacheNodeTests : IDisposable
     }
 
     [Fact]
+    public async Task A_damaged_snapshot_is_passed_over_only_if_the_log_has_what_it_had()
+    {
+        long last;
+        await using (var one = await OneNode.StartAsync(_folder.Path))
+        {
+            await one.Set("a", "1");
+            last = one.Node.Status().LogEntry;
+        }
+        await File.WriteAllTextAsync(_folder.Child($"snapshots/{last:D20}.snapshot"), "damaged");
+        await using (var again = await OneNode.StartAsync(_folder.Path))
+            Assert.Equal("1", again.Value("a"));
+
+        // As when a leader's snapshot has just taken the place of the log.
+        File.Delete(OnlySegment());
+
+        await Assert.ThrowsAsync<DamagedLogException>(() => CacheNode.RecoverAsync(OneNode.Options(_folder.Path)));
+        Assert.Throws<DamagedLogException>(() => OneNode.Create(_folder.Path));
+    }
+
+    [Fact]
+    public async Task A_cluster_starts_over_only_with_a_log_that_can_be_read()
+    {
+        await using (var one = await OneNode.StartAsync(_folder.Path))
+        {
+            await one.Set("spoilt", "1");
+            await one.Set("later", "2");
+        }
+        var options = OneNode.Options(_folder.Path);
+        var segment = OnlySegment();
+        var whole = await File.ReadAllBytesAsync(segment);
+        var damaged = whole.ToArray();
+        damaged[damaged.AsSpan().IndexOf("spoilt"u8)]++;
+
+        await File.WriteAllBytesAsync(segment, damaged);
+        var refusal = await Assert.ThrowsAsync<DamagedLogException>(() => CacheNode.RecoverAsync(options));
+        Assert.Contains("is damaged. Keep it, and choose another node", refusal.Message, StringComparison.Ordinal);
+        Assert.False(MemberDirectory.Open(options).IsRecovering);
+
+        await File.WriteAllBytesAsync(segment, whole);
+        await CacheNode.RecoverAsync(options);
+        await using var again = await OneNode.StartAsync(_folder.Path);
+        Assert.Equal("2", again.Value("later"));
+    }
+
+    [Fact]
     public async Task What_is_used_least_goes_when_the_sheets_take_more_than_they_may()
     {
         const int Values = 200; // 20 MB
@@ -142,7 +187,7 @@ public sealed class CacheNodeTests : IDisposable
             await Write(one, 300);
             stopped = await one.Node.DigestAsync();
         }
-        Assert.Equal(stopped, await Rebuilt.DigestOf(_folder.Path));
+        Assert.Equal(stopped, await StoredDigest());
     }
 
     [Fact]
@@ -156,8 +201,8 @@ public sealed class CacheNodeTests : IDisposable
             await Write(one, 20);
             stopped = await one.Node.DigestAsync();
         }
-        Assert.Equal(stopped, await Rebuilt.DigestOf(_folder.Path));
-        Assert.True(Rebuilt.SnapshotEntryOf(_folder.Path) > 0);
+        Assert.Equal(stopped, await StoredDigest());
+        Assert.True(new SnapshotStore(_folder.Child("snapshots"), long.MaxValue, Quiet.Logger).LoadNewest()?.Entry > 0);
     }
 
     [Fact]
@@ -323,6 +368,14 @@ public sealed class CacheNodeTests : IDisposable
             => store.TryFindSheet("team"u8, out var sheet) && asked.History.TryCollect(sheet, asked.since, out var missed)
                 ? string.Join(", ", missed.Select(change => $"{change.Kind} {change.Content.Key.Plain()}"))
                 : null);
+
+    private async Task<(LogIndex Index, string Digest)> StoredDigest()
+    {
+        var stored = await StoredState.ReadAsync(_folder.Path);
+        return (stored.Index, StateDigest.Of(stored));
+    }
+
+    private string OnlySegment() => Directory.GetFiles(_folder.Child("log/entries"), "*" + Segment.Suffix).Single();
 
     private string[] Snapshots() => Directory.GetFiles(_folder.Child("snapshots"), "*.snapshot");
 

@@ -21,19 +21,16 @@ internal sealed class OneNode : IAsyncDisposable
     internal Listener Listener { get; } = new();
 
     internal static CacheNode Create(string directory, long snapshotLogBytes = long.MaxValue, long maxDataBytes = long.MaxValue)
-        => new(
-            new()
-            {
-                Name = "n1",
-                Members = [new("n1", "127.0.0.1", 0, "ws://localhost/ws", new("ws://localhost/node"))],
-                DataDirectory = directory,
-                ElectionTimeout = TimeSpan.FromMilliseconds(150),
-                SnapshotLogBytes = snapshotLogBytes,
-                MaxDataBytes = maxDataBytes,
-                Secret = "secret"u8.ToArray(),
-            },
-            TimeProvider.System,
-            Quiet.Loggers);
+        => new(Options(directory) with { SnapshotLogBytes = snapshotLogBytes, MaxDataBytes = maxDataBytes }, TimeProvider.System, Quiet.Loggers);
+
+    internal static NodeOptions Options(string directory) => new()
+    {
+        Name = "n1",
+        Members = [new("n1", "127.0.0.1", 0, "ws://localhost/ws", new("ws://localhost/node"))],
+        DataDirectory = directory,
+        ElectionTimeout = TimeSpan.FromMilliseconds(150),
+        Secret = "secret"u8.ToArray(),
+    };
 
     internal static async Task<OneNode> StartAsync(string directory, long snapshotLogBytes = long.MaxValue, int capacity = 10_000, long maxDataBytes = long.MaxValue)
     {

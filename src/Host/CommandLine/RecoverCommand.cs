@@ -32,7 +32,7 @@ internal static class RecoverCommand
         IReadOnlyList<ClusterMember> members;
         try
         {
-            members = CacheNode.Recover(NodeApp.OptionsOf(loaded.Settings));
+            members = await CacheNode.RecoverAsync(NodeApp.OptionsOf(loaded.Settings));
         }
         catch (Exception e) when (OperatorErrors.Explain(e, loaded.Settings) is { } line)
         {

@@ -41,6 +41,7 @@ internal sealed class SnapshotStore
     private volatile SnapshotFile? _heldBack;
     private Task _writing = Task.CompletedTask;
     private Task<LoadedSnapshot>? _receiving;
+    private string? _newestDamaged;
     private long _bytesSince;
     private long _entriesSince;
     private double _nextAfter = 1;
@@ -89,8 +90,17 @@ internal sealed class SnapshotStore
                 return loaded;
             }
             _logger.SnapshotDamaged(Path.GetFileName(path));
+            _newestDamaged ??= path;
         }
         return null;
+    }
+
+    /// <summary>A snapshot that <see cref="LoadNewest"/> passed over must be made up for by the log: else the node would vote as if it had forgotten nothing.</summary>
+    /// <exception cref="DamagedLogException">The log ends before it.</exception>
+    internal void ThrowIfDamagedBeyond(long lastEntry)
+    {
+        if (_newestDamaged is { } path && string.CompareOrdinal(path, PathOf(lastEntry)) > 0)
+            throw DamagedLogException.Directory(_directory, $"the snapshot {Path.GetFileName(path)} is damaged, and the entries end before it, at {lastEntry}");
     }
 
     /// <summary>Counts an applied entry, and takes a snapshot when it is time. Called by the applier, so that the store cannot change meanwhile.</summary>

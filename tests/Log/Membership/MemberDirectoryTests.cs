@@ -44,8 +44,8 @@ public sealed class MemberDirectoryTests : IDisposable
     }
 
     [Fact]
-    public void A_directory_without_a_log_cannot_be_recovered()
-        => Assert.Throws<DamagedLogException>(() => CacheNode.Recover(Node("n1", "n1", "n2", "n3")));
+    public Task A_directory_without_a_log_cannot_be_recovered()
+        => Assert.ThrowsAsync<DamagedLogException>(() => CacheNode.RecoverAsync(Node("n1", "n1", "n2", "n3")));
 
     [Fact]
     public void An_older_table_is_not_taken()
