@@ -202,7 +202,10 @@ public sealed class CacheNodeTests : IDisposable
             stopped = await one.Node.DigestAsync();
         }
         Assert.Equal(stopped, await StoredDigest());
-        Assert.True(new SnapshotStore(_folder.Child("snapshots"), long.MaxValue, Quiet.Logger).LoadNewest()?.Entry > 0);
+        var snapshots = new SnapshotStore(_folder.Child("snapshots"), long.MaxValue, Quiet.Logger);
+        var store = new ReplicatedStore(new(TimeProvider.System, TimeSpan.Zero), snapshots, new(TimeProvider.System), Quiet.Logger);
+        store.Restore();
+        Assert.True(store.AppliedEntry > 0);
     }
 
     [Fact]
