@@ -24,7 +24,7 @@ public sealed partial class CacheNode
         await using var directoryLock = LockDirectory(options.DataDirectory);
         DivergedMark.ThrowIfPresent(options.DataDirectory);
         var members = MemberDirectory.Open(options);
-        if (!members.IsAdmitted || !Directory.Exists(Path.Combine(options.DataDirectory, "log")))
+        if (!members.IsAdmitted || !Directory.Exists(Path.Combine(options.DataDirectory, DurableLog.Folder)))
             throw DamagedLogException.Nothing(options.DataDirectory);
         LogMark.ThrowIfGone(options.DataDirectory);
         try
@@ -51,7 +51,7 @@ public sealed partial class CacheNode
     private void DiscardUnfinished()
     {
         LogMark.Remove(_options.DataDirectory);
-        foreach (var name in (string[])["log", "snapshots"])
+        foreach (var name in (string[])[DurableLog.Folder, SnapshotStore.Folder])
         {
             var directory = Path.Combine(_options.DataDirectory, name);
             if (Directory.Exists(directory))

@@ -76,7 +76,7 @@ public sealed partial class CacheNode : IAsyncDisposable
         _submissions = new(time, options.RequestTimeout);
         _volume = new(options.DataDirectory, time, _logger);
         var retention = new LogRetention(name => Leading is { } led ? _raft?.Replication.Matched(name, led.Term) : null, RoomBytes, _logger);
-        _snapshots = new(Path.Combine(options.DataDirectory, "snapshots"), options.SnapshotLogBytes, _logger)
+        _snapshots = new(Path.Combine(options.DataDirectory, SnapshotStore.Folder), options.SnapshotLogBytes, _logger)
         {
             FirstAfter = _members.Table.PartUpTo(options.Name),
             RoomBytes = RoomBytes,
@@ -97,7 +97,7 @@ public sealed partial class CacheNode : IAsyncDisposable
         _run = NewRun();
         _store.Restore();
 
-        _log = new(Path.Combine(options.DataDirectory, "log"), _store, _volume, failure => _store.Broken.TrySetResult(failure)) { Committed = _submissions.Work.Release };
+        _log = new(Path.Combine(options.DataDirectory, DurableLog.Folder), _store, _volume, failure => _store.Broken.TrySetResult(failure)) { Committed = _submissions.Work.Release };
         _snapshots.ThrowIfDamagedBeyond(_log.LastEntryIndex);
         LogMark.Leave(options.DataDirectory);
         _reads = new(_store, () => Route, () => _raft?.IsNear is true, time, options.RequestTimeout, _logger);

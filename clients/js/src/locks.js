@@ -56,14 +56,15 @@ export class Locks {
 
     async #takeSomewhere(name, how, signal) {
         const { requestTimeoutMs, maxReconnectDelayMs } = this.#options;
-        for (const attempt = { number: 0, waitsUntil: now() + how.waitMs, replaces: undefined }; ; attempt.number++) {
+        const waitsUntil = now() + how.waitMs;
+        for (const attempt = { number: 0, waitsUntil, failsAt: waitsUntil + requestTimeoutMs, replaces: undefined }; ; attempt.number++) {
             try {
                 return await this.#takeAt(attempt, name, how, signal);
             } catch (failure) {
                 if (signal.aborted || !isPassing(failure))
                     throw failure;
                 // The wait is for those that hold the lock. While no node can be reached nobody is waited for.
-                if (this.#sheet.cutOff || now() > attempt.waitsUntil + requestTimeoutMs)
+                if (this.#sheet.cutOff || now() > attempt.failsAt)
                     throw unavailable(`The lock could not be asked for: ${failure.message}`, { cause: failure });
                 await pause(Math.min(maxReconnectDelayMs, FIRST_DELAY_MS * 2 ** Math.min(attempt.number, 16)) * Math.random(), signal);
             }
@@ -98,7 +99,7 @@ export class Locks {
         const late = new AbortController();
         const timer = setTimer(
             () => late.abort(unavailable(`${MAX_OPENING} connections for locks are being opened already.`)),
-            attempt.waitsUntil + this.#options.requestTimeoutMs - now());
+            attempt.failsAt - now());
         return unlessAborted(this.#openings.take(() => {
             clearTimeout(timer);
             late.signal.throwIfAborted();

@@ -14,6 +14,9 @@ namespace AdvoCache.Log;
 /// </summary>
 internal sealed class DurableLog : IAsyncDisposable
 {
+    /// <summary>Where it lies in a data directory.</summary>
+    internal const string Folder = "log";
+
     private static readonly TimeSpan AppendAgainAfter = TimeSpan.FromMilliseconds(50);
 
     private readonly Lock _gate = new();

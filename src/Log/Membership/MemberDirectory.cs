@@ -60,7 +60,7 @@ internal sealed class MemberDirectory
             return new(path, state);
         }
         // A new node would remove them.
-        if (Directory.Exists(Path.Combine(options.DataDirectory, "log")) || Directory.Exists(Path.Combine(options.DataDirectory, "snapshots")))
+        if (Directory.Exists(Path.Combine(options.DataDirectory, DurableLog.Folder)) || Directory.Exists(Path.Combine(options.DataDirectory, SnapshotStore.Folder)))
             throw DamagedLogException.Directory(options.DataDirectory, $"there is a log or a snapshot but no file {FileName}");
         var members = new MemberDirectory(path, new(options.Name, 0, false, false, new(LogIndex.None, options.Members)));
         members.Save(members._state);

@@ -10,6 +10,9 @@ namespace AdvoCache.Log;
 /// </summary>
 internal sealed class SnapshotStore
 {
+    /// <summary>Where they lie in a data directory.</summary>
+    internal const string Folder = "snapshots";
+
     private const string Suffix = ".snapshot";
     private const string PartSuffix = ".part";
 
