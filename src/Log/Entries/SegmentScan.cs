@@ -2,7 +2,7 @@ namespace AdvoCache.Log;
 
 /// <summary>
 /// Reads the files of a log when it is opened. A record that is cut off or damaged ends the log there: a crash in the midst of writing leaves
-/// such a tail, and nobody was told of it. Unless a later record shows that this node had it on its medium; then it was damaged afterwards.
+/// such a tail, and nobody was told of it. Unless a later record or the <see cref="CommitMark"/> shows that this node had it on its medium; then it was damaged afterwards.
 /// </summary>
 internal sealed class SegmentScan(string directory, long snapshotIndex, List<Segment> segments, List<SegmentedLog.Slot> slots)
 {
@@ -16,13 +16,17 @@ internal sealed class SegmentScan(string directory, long snapshotIndex, List<Seg
     private int _end;
 
     /// <summary>Fills segments and slots, and answers the highest commit index that the records tell.</summary>
+    /// <param name="reached">An entry that the log or its snapshot is known to have had.</param>
     /// <exception cref="DamagedLogException">Entries are missing or damaged that were on the medium before. All files are as they were.</exception>
-    internal long Run()
+    internal long Run(long reached)
     {
         try
         {
             foreach (var path in Directory.EnumerateFiles(directory, "*" + Segment.Suffix).Order(StringComparer.Ordinal))
                 Read(path);
+            var last = Math.Max(_next - 1, snapshotIndex);
+            if (last < reached)
+                throw DamagedLogException.Directory(directory, $"it ends at entry {last}, but entry {reached} was committed here");
         }
         catch
         {

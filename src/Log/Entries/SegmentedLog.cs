@@ -14,6 +14,7 @@ internal sealed class SegmentedLog
     private readonly List<Segment> _segments = [];
     private readonly List<Slot> _slots = [];
     private readonly RecentRecords _recent;
+    private readonly CommitMark _commitMark;
     private readonly int _segmentBytes;
     private readonly Action<Exception> _failed;
     private long _baseTerm;
@@ -34,7 +35,8 @@ internal sealed class SegmentedLog
         _segmentBytes = segmentBytes;
         _recent = new(blockBytes);
         Directory.CreateDirectory(directory);
-        Committed = new SegmentScan(directory, snapshotIndex, _segments, _slots).Run();
+        _commitMark = new(directory);
+        Committed = new SegmentScan(directory, snapshotIndex, _segments, _slots).Run(_commitMark.Index);
         // A process that was killed may have made or deleted files whose names its system has not put on the medium yet.
         Medium.SyncDirectory(directory);
         Spares = new(directory);
@@ -68,12 +70,15 @@ internal sealed class SegmentedLog
     /// <summary>Adds an entry behind <see cref="Last"/>, in memory; <see cref="WriteOut"/> is to follow.</summary>
     /// <param name="term">Of the entry.</param>
     /// <param name="payload">Is copied.</param>
-    /// <param name="committed">Told in the record.</param>
+    /// <param name="committed">Told in the record. All up to it is on the medium.</param>
     /// <param name="unread">Nobody reads entries up to this one any more.</param>
     /// <exception cref="IOException">There is no room for another file.</exception>
     internal void Append(long term, ReadOnlySpan<byte> payload, long committed, long unread)
     {
         var segment = _segments is [.., var last] && last.Length < _segmentBytes ? last : AddSegment();
+        // Once for each file, as soon as that makes its loss show.
+        if (_commitMark.Index < _segments[SegmentOf(committed)].First)
+            _commitMark.RaiseTo(committed);
         var bytes = Record.HeaderBytes + payload.Length;
         Record.Write(_recent.Take(segment, segment.Length, Last + 1, bytes, unread), segment.Salt, Last + 1, term, committed, payload);
         _slots.Add(new(segment.Length, payload.Length, term));
@@ -100,6 +105,7 @@ internal sealed class SegmentedLog
     /// <summary>Writes down what is committed, which is else told by the next entry.</summary>
     internal void WriteCommitted(long committed)
     {
+        _commitMark.RaiseTo(committed);
         if (_segments is not [.., var segment])
             return;
         Span<byte> mark = stackalloc byte[Record.HeaderBytes];
@@ -147,6 +153,7 @@ internal sealed class SegmentedLog
     /// </summary>
     internal void StartFrom(long index, long term)
     {
+        _commitMark.RaiseTo(index);
         if (index > Last || (index >= First && TermOf(index) != term))
             Clear(index, term);
         else if (index < First)

@@ -11,6 +11,8 @@ public sealed class SegmentScanTests : IDisposable
 
     private readonly ScratchFolder _folder = new();
 
+    private string MarkPath => Path.Combine(_folder.Child("log"), CommitMark.FileName);
+
     public void Dispose() => _folder.Dispose();
 
     [Fact]
@@ -51,9 +53,7 @@ public sealed class SegmentScanTests : IDisposable
             var changed = whole.ToArray();
             changed[at] ^= 0x41;
             File.WriteAllBytes(path, changed);
-            var log = Open();
-            Assert.Equal((at - Segment.HeaderBytes) / record, log.Last);
-            log.Close();
+            Assert.Equal((at - Segment.HeaderBytes) / record, LastWhenOpened());
         }
     }
 
@@ -79,9 +79,7 @@ public sealed class SegmentScanTests : IDisposable
             File.WriteAllBytes(path, whole);
             known -= Math.Min(known, (whole.Length - Segment.HeaderBytes) / record);
         }
-        var log = Open();
-        Assert.Equal(20, log.Last);
-        log.Close();
+        Assert.Equal(20, LastWhenOpened());
     }
 
     /// <summary>A file gets its name when its header is on the medium, so this is no crash.</summary>
@@ -120,9 +118,7 @@ public sealed class SegmentScanTests : IDisposable
         log.Close();
         var path = Assert.Single(Files());
         File.WriteAllBytes(path, File.ReadAllBytes(path)[..^1]);
-        log = Open();
-        Assert.Equal(0, log.Last);
-        log.Close();
+        Assert.Equal(0, LastWhenOpened());
     }
 
     /// <summary>Otherwise a client could have a start compute checksums for minutes.</summary>
@@ -202,6 +198,69 @@ public sealed class SegmentScanTests : IDisposable
         Assert.Throws<DamagedLogException>(Open);
     }
 
+    [Theory]
+    [InlineData(2)]
+    [InlineData(20)]
+    public void A_missing_last_file_with_committed_entries_is_damage(int count)
+    {
+        Write(count, committed: count);
+        File.Delete(Files()[^1]);
+        Assert.Throws<DamagedLogException>(Open);
+    }
+
+    [Fact]
+    public void A_missing_snapshot_is_damage_though_no_entries_follow_it()
+    {
+        var log = Open();
+        log.StartFrom(30, term: 2);
+        log.Close();
+        Assert.Throws<DamagedLogException>(Open);
+    }
+
+    [Fact]
+    public void After_a_clean_end_a_file_that_lacks_committed_entries_is_damage_and_stays_as_it_is()
+    {
+        Write(count: 5, committed: 0);
+        var path = Assert.Single(Files());
+        var whole = File.ReadAllBytes(path);
+        var log = Open();
+        log.WriteCommitted(5);
+        log.Close();
+        Open().Close(); // a start that comes to nothing forgets nothing
+        for (var length = Segment.HeaderBytes; length < whole.Length; length++)
+        {
+            File.WriteAllBytes(path, whole[..length]);
+            Assert.Throws<DamagedLogException>(Open);
+            Assert.Equal(whole[..length], File.ReadAllBytes(path));
+        }
+    }
+
+    /// <summary>It is not synced, so a power cut may leave anything of it.</summary>
+    [Fact]
+    public void A_torn_commit_mark_stops_no_log()
+    {
+        Write(count: 20, committed: 20);
+        var whole = File.ReadAllBytes(MarkPath);
+        for (var at = 0; at < whole.Length; at++)
+        {
+            var changed = whole.ToArray();
+            changed[at] ^= 0x41;
+            foreach (var torn in (byte[][])[changed, whole[..at]])
+            {
+                File.WriteAllBytes(MarkPath, torn);
+                Assert.Equal(20, LastWhenOpened());
+            }
+        }
+    }
+
+    [Fact]
+    public void A_commit_mark_that_cannot_be_written_stops_no_entry()
+    {
+        Directory.CreateDirectory(MarkPath);
+        Write(count: 20, committed: 20);
+        Assert.Equal(20, LastWhenOpened());
+    }
+
     /// <summary>A file is made when the one before it is on the medium, so this is no crash.</summary>
     [Theory]
     [InlineData(1)]
@@ -264,12 +323,17 @@ public sealed class SegmentScanTests : IDisposable
         log.Append(term: 1, [4], committed: 3, unread: 3);
         log.WriteOut();
         log.Close();
-        log = Open();
-        Assert.Equal(4, log.Last);
-        log.Close();
+        Assert.Equal(4, LastWhenOpened());
     }
 
     private SegmentedLog Open() => new(_folder.Child("log"), snapshotIndex: 0, snapshotTerm: 0, Unexpected, SegmentBytes);
+
+    private long LastWhenOpened()
+    {
+        var log = Open();
+        log.Close();
+        return log.Last;
+    }
 
     private static void Unexpected(Exception failure) => Assert.Fail(failure.Message);
 
@@ -282,5 +346,5 @@ public sealed class SegmentScanTests : IDisposable
         log.Close();
     }
 
-    private string[] Files() => [.. Directory.GetFiles(_folder.Child("log")).Order(StringComparer.Ordinal)];
+    private string[] Files() => [.. Directory.GetFiles(_folder.Child("log")).Except([MarkPath]).Order(StringComparer.Ordinal)];
 }
