@@ -58,7 +58,8 @@ internal static class OperatorErrors
     private static bool IsAboutData(Exception cause, Settings settings)
     {
         var data = Path.GetFullPath(settings.DataDirectory);
-        return cause.Message.Contains(data, StringComparison.Ordinal)
+        return cause is SyncFailedException
+            || cause.Message.Contains(data, StringComparison.Ordinal)
             || (cause.Message.Split('\'') is [_, { Length: > 0 } named, _] && data.StartsWith(named + Path.DirectorySeparatorChar, StringComparison.Ordinal));
     }
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using AdvoCache.Log;
 using Microsoft.AspNetCore.Connections;
 
 namespace AdvoCache.Tests.Host;
@@ -43,6 +44,11 @@ public class OperatorErrorsTests
         Assert.Equal("ADVO_DATA_DIR: cannot use /srv/cache: Could not find a part of the path '/srv/cache'.",
             OperatorErrors.Explain(new DirectoryNotFoundException("Could not find a part of the path '/srv/cache'."), Node));
     }
+
+    [Fact]
+    public void A_failed_sync_is_trouble_with_the_data_directory() =>
+        Assert.StartsWith("ADVO_DATA_DIR: cannot use /srv/cache: A file could not be synced: ",
+            OperatorErrors.Explain(new SyncFailedException(error: 5), Node), StringComparison.Ordinal);
 
     [Fact]
     public void What_may_be_our_own_mistake_is_not_explained_away()

@@ -30,7 +30,7 @@ internal static partial class Medium
             if (error is Invalid or NotSupported)
                 return;
             if (error != Interrupted)
-                throw new IOException($"The file could not be synced: {Marshal.GetPInvokeErrorMessage(error)}.", error);
+                throw new SyncFailedException(error);
         }
     }
 
