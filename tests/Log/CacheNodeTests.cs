@@ -83,8 +83,9 @@ public sealed class CacheNodeTests : IDisposable
         await using (var again = await OneNode.StartAsync(_folder.Path))
             Assert.Equal("1", again.Value("a"));
 
-        // As when a leader's snapshot has just taken the place of the log.
+        // As when a leader's snapshot has just taken the place of the log, and a power cut has lost the mark of that.
         File.Delete(OnlySegment());
+        File.Delete(_folder.Child($"log/entries/{CommitMark.FileName}"));
 
         await Assert.ThrowsAsync<DamagedLogException>(() => CacheNode.RecoverAsync(OneNode.Options(_folder.Path)));
         Assert.Throws<DamagedLogException>(() => OneNode.Create(_folder.Path));

@@ -110,6 +110,8 @@ internal sealed class MemberDirectory
                 Incarnation = newIncarnation,
                 Table = Table with
                 {
+                    // The log gives it one, and may have lost the end that had the last.
+                    Version = LogIndex.None,
                     Members =
                     [
                         .. members.Select(member => string.Equals(member.Name, Name, StringComparison.Ordinal)

@@ -57,6 +57,8 @@ internal sealed class SnapshotStore
         Directory.CreateDirectory(directory);
         foreach (var part in Directory.EnumerateFiles(directory, "*" + PartSuffix))
             File.Delete(part);
+        // The log lets go of what a snapshot covers, and a process that was killed may not have got its name to the medium.
+        Medium.SyncDirectory(directory);
     }
 
     internal SnapshotFile? Latest => _latest;

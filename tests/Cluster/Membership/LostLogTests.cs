@@ -105,6 +105,39 @@ public sealed class LostLogTests(ITestOutputHelper output) : ClusterTest(output)
             seen: () => Cluster.Output);
 
         await Cluster.Nodes[0].Stop();
+        await AssertStartsOverWithFirstNode();
+    }
+
+    [Fact]
+    public async Task The_operator_may_give_up_the_lost_end_of_the_last_log_though_the_members_changed_in_it()
+    {
+        var (first, rejoining) = (Cluster.Nodes[0], Cluster.Nodes[2]);
+        var entries = Path.Combine(first.DataDirectory, "log", "entries");
+        await Write(first, 0);
+        var segment = Assert.Single(Directory.GetFiles(entries, "*.entries"));
+        var beginning = await File.ReadAllBytesAsync(segment);
+        await Write(first, Writes);
+        rejoining.Kill();
+        Wipe(rejoining);
+        await rejoining.Restart();
+        await Cluster.WaitForEqualDigests();
+        await first.Stop();
+
+        await File.WriteAllBytesAsync(segment, beginning);
+        foreach (var other in Cluster.Nodes.Skip(1))
+        {
+            other.Kill();
+            Wipe(other);
+            other.Start();
+        }
+
+        Assert.Equal(1, await first.Run("recover"));
+        File.Delete(Path.Combine(entries, "committed"));
+        await AssertStartsOverWithFirstNode();
+    }
+
+    private async Task AssertStartsOverWithFirstNode()
+    {
         Assert.Equal(0, await Cluster.Nodes[0].Run("recover"));
         await Cluster.Nodes[0].Restart();
 
