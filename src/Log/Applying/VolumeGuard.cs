@@ -25,7 +25,7 @@ internal sealed class VolumeGuard(Func<long> freeBytes, Func<bool> canWrite, Tim
     private volatile bool _lacksRoom;
 
     internal VolumeGuard(string directory, TimeProvider time, ILogger logger)
-        : this(FreeBytesOf(new(directory)), () => CanWriteTo(Path.Combine(directory, DurableLog.Folder, "entries")), time, logger)
+        : this(FreeBytesOf(new(directory)), () => CanWriteTo(Path.Combine(directory, DurableLog.Folder, DurableLog.EntriesFolder)), time, logger)
     {
     }
 

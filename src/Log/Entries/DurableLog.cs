@@ -17,6 +17,9 @@ internal sealed class DurableLog : IAsyncDisposable
     /// <summary>Where it lies in a data directory.</summary>
     internal const string Folder = "log";
 
+    /// <summary>Where its entries lie in that.</summary>
+    internal const string EntriesFolder = "entries";
+
     private static readonly TimeSpan AppendAgainAfter = TimeSpan.FromMilliseconds(50);
 
     private readonly Lock _gate = new();
@@ -47,7 +50,7 @@ internal sealed class DurableLog : IAsyncDisposable
         _volume = volume;
         _failed = failed;
         var snapshot = applier.Snapshot;
-        var files = Path.Combine(directory, "entries");
+        var files = Path.Combine(directory, EntriesFolder);
         LibraryLog.DeleteEntries(directory);
         _library = new(this, directory);
         _apply = new(applier, EntryAt, snapshot?.Index ?? 0) { EntryApplied = index => Applied?.Invoke(index) };

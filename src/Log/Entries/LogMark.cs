@@ -34,7 +34,7 @@ internal static class LogMark
 
     private static string Beside(string dataDirectory) => Path.Combine(dataDirectory, FileName);
 
-    private static string Within(string dataDirectory) => Path.Combine(dataDirectory, DurableLog.Folder, "entries", FileName);
+    private static string Within(string dataDirectory) => Path.Combine(dataDirectory, DurableLog.Folder, DurableLog.EntriesFolder, FileName);
 
     private static string? Read(string path) => File.Exists(path) ? File.ReadAllText(path) : null;
 

@@ -76,8 +76,8 @@ internal sealed class SegmentedLog
     internal void Append(long term, ReadOnlySpan<byte> payload, long committed, long unread)
     {
         var segment = _segments is [.., var last] && last.Length < _segmentBytes ? last : AddSegment();
-        // Once for each file, as soon as that makes its loss show.
-        if (_commitMark.Index < _segments[SegmentOf(committed)].First)
+        // Once for each file, as soon as that makes its loss show. Mostly the last has had its turn, and none is searched for.
+        if (_commitMark.Index < segment.First && _commitMark.Index < _segments[SegmentOf(committed)].First)
             _commitMark.RaiseTo(committed);
         var bytes = Record.HeaderBytes + payload.Length;
         Record.Write(_recent.Take(segment, segment.Length, Last + 1, bytes, unread), segment.Salt, Last + 1, term, committed, payload);

@@ -61,6 +61,7 @@ public sealed class SegmentScanTests : IDisposable
     public void A_changed_byte_of_what_was_committed_is_damage_and_nothing_is_deleted()
     {
         Write(count: 20, committed: 15);
+        File.Delete(MarkPath); // the records alone must show it
         var known = 15;
         foreach (var path in Files())
         {
@@ -296,6 +297,7 @@ public sealed class SegmentScanTests : IDisposable
     public void Entries_missing_behind_the_snapshot_are_damage()
     {
         Write(count: 20, committed: 20);
+        File.Delete(MarkPath); // the records alone must show it
         File.Delete(Files()[0]);
         Assert.Throws<DamagedLogException>(() => new SegmentedLog(_folder.Child("log"), snapshotIndex: 1, snapshotTerm: 1, Unexpected));
     }
