@@ -70,7 +70,7 @@ public sealed partial class CacheNode
     private async Task StartRaftAsync(CancellationToken token)
     {
         if (_members.IsRecovering)
-            await _log.Promises.UpdateTermAsync(_log.Promises.Term + 1, resetLastVote: true, token);
+            await _log.Promises.UpdateTermAsync(_log.Promises.Term + 1, resetLastVote: true);
         var raft = new RaftNode(_options, _raftPort!, _log, _members.Table, _peers, _loggers);
         raft.LeaderChanged = _leadership.Changed;
         await raft.StartAsync(token);
@@ -107,8 +107,8 @@ public sealed partial class CacheNode
     private async Task SeedAsync(TransferredState state)
     {
         await _log.InstallAsync(state.Snapshot.Entry, _stopping.Token);
-        await _log.Promises.UpdateTermAsync(state.LeaderTerm, resetLastVote: true, _stopping.Token);
-        await _log.Promises.UpdateVotedForAsync(RaftNode.IdOf(state.Leader), _stopping.Token);
+        await _log.Promises.UpdateTermAsync(state.LeaderTerm, resetLastVote: true);
+        await _log.Promises.UpdateVotedForAsync(RaftNode.IdOf(state.Leader));
     }
 
     /// <summary>Gets the leader's latest snapshot.</summary>

@@ -147,44 +147,36 @@ internal sealed class ReplicatedStore : IEntryApplier, ICommandObserver
 
     public bool TryApply(long index, long term, ReadOnlyMemory<byte> payload, bool here)
     {
-        try
+        if (payload.IsEmpty)
         {
-            if (payload.IsEmpty)
-            {
-                Advance(index);
-                return true;
-            }
-            if (here && !Gate.TryEnter())
-                return false;
-            if (!here)
-                Gate.Enter();
-            try
-            {
-                Apply(index, term, payload);
-            }
-            finally
-            {
-                Gate.Exit();
-            }
-            _listener?.EntryApplied();
             Advance(index);
-            _snapshots.EntryApplied(_store, index, term, payload.Length);
-            NoteGrowth(payload.Length);
             return true;
         }
-        catch (Exception broken)
+        if (here && !Gate.TryEnter())
+            return false;
+        if (!here)
+            Gate.Enter();
+        try
         {
-            Broken.TrySetResult(broken);
-            throw;
+            Apply(index, term, payload);
         }
+        finally
+        {
+            Gate.Exit();
+        }
+        _listener?.EntryApplied();
+        Advance(index);
+        _snapshots.EntryApplied(_store, index, term, payload.Length);
+        NoteGrowth(payload.Length);
+        return true;
     }
 
     public async ValueTask InstallAsync(long index, CancellationToken token)
     {
+        LoadedSnapshot installed;
         try
         {
-            var installed = await _snapshots.InstallAsync(index, FetchSnapshot, Stopping, token);
-            Install(installed);
+            installed = await _snapshots.InstallAsync(index, FetchSnapshot, Stopping, token);
         }
         catch (Exception cutOff) when (cutOff is (InvalidDataException or IOException) and not SnapshotAwaitedException)
         {
@@ -197,6 +189,7 @@ internal sealed class ReplicatedStore : IEntryApplier, ICommandObserver
             Broken.TrySetResult(broken);
             throw;
         }
+        Install(installed);
     }
 
     public void ShowNewestSnapshot() => _snapshots.ShowNewest();

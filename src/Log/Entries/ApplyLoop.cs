@@ -35,6 +35,9 @@ internal sealed class ApplyLoop
     /// <summary>Called behind each entry, on the thread that applied it.</summary>
     internal Action<long> EntryApplied { get; init; } = static _ => { };
 
+    /// <summary>Called when an entry could not be read or applied. None is after that.</summary>
+    internal Action<Exception> Failed { get; init; } = static _ => { };
+
     internal long Applied => Volatile.Read(ref _applied);
 
     internal long Committed => Volatile.Read(ref _committed);
@@ -160,6 +163,7 @@ internal sealed class ApplyLoop
             }
             catch (Exception failure)
             {
+                Failed(failure);
                 Fail(failure);
                 continue;
             }

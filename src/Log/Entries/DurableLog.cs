@@ -8,8 +8,8 @@ using Microsoft.Win32.SafeHandles;
 namespace AdvoCache.Log;
 
 /// <summary>
-/// This node's Raft log: its entries in <see cref="SegmentedLog"/>, term and vote with the library (<see cref="LibraryLog"/>), through which
-/// Raft uses all of it.
+/// This node's Raft log: its entries in <see cref="SegmentedLog"/>, term and vote in <see cref="TermFile"/>. Raft uses all of it through
+/// <see cref="LibraryLog"/>.
 /// Invariant: what was acknowledged as appended is on the medium; what is committed is too, and is never overwritten.
 /// </summary>
 internal sealed class DurableLog : IAsyncDisposable
@@ -51,9 +51,10 @@ internal sealed class DurableLog : IAsyncDisposable
         _failed = failed;
         var snapshot = applier.Snapshot;
         var files = Path.Combine(directory, EntriesFolder);
-        LibraryLog.DeleteEntries(directory);
-        _library = new(this, directory);
-        _apply = new(applier, EntryAt, snapshot?.Index ?? 0) { EntryApplied = index => Applied?.Invoke(index) };
+        Directory.CreateDirectory(directory);
+        Promises = new(directory, Fail);
+        _library = LibraryLog.Create(this, Path.Combine(directory, "library"));
+        _apply = new(applier, EntryAt, snapshot?.Index ?? 0) { EntryApplied = index => Applied?.Invoke(index), Failed = Fail };
         _entries = new(files, snapshot?.Index ?? 0, snapshot?.Term ?? 0, Fail);
         // An entry is taken in its term. A node that has forgotten that would vote once more in it.
         if (_entries.Last >= _entries.First && _entries.TermOf(_entries.Last) > Promises.Term)
@@ -74,7 +75,7 @@ internal sealed class DurableLog : IAsyncDisposable
     internal IPersistentState ForRaft => _library;
 
     /// <summary>The term and the vote.</summary>
-    internal IPersistentState Promises => _library;
+    internal TermFile Promises { get; }
 
     /// <summary>The first entry that it still has, or will have.</summary>
     internal long FirstEntryIndex
@@ -127,7 +128,7 @@ internal sealed class DurableLog : IAsyncDisposable
     internal async Task InitializeAsync(CancellationToken token)
     {
         // As with the entries: what failed to get to the medium before would count as being there.
-        await Promises.UpdateTermAsync(Promises.Term, resetLastVote: false, token);
+        await Promises.UpdateTermAsync(Promises.Term, resetLastVote: false);
         // The entries of others may be there that were not committed; nothing is agreed yet but what this node knew.
         Commit(Math.Min(_entries.Committed, LastEntryIndex));
         await _apply.WaitAsync(LastCommittedEntryIndex, token);
@@ -312,7 +313,7 @@ internal sealed class DurableLog : IAsyncDisposable
     }
 
     /// <summary>Begins anew behind the leader's snapshot.</summary>
-    /// <exception cref="IOException">It is not here yet; the leader offers it again.</exception>
+    /// <exception cref="IOException">It is not here yet; the leader offers it again. What fails once it is here ends this log.</exception>
     internal async ValueTask InstallAsync(long index, CancellationToken token)
     {
         await _apply.ClaimAsync();
@@ -337,6 +338,13 @@ internal sealed class DurableLog : IAsyncDisposable
                 _agreed = installed.Index;
                 synced = _sync.WaitAsync(_entries.Last);
             }
+        }
+        catch (Exception failure) when (_applier.Snapshot?.Index > _apply.Applied)
+        {
+            // The state may be the snapshot's by now, and the entries before it would be applied a second time.
+            _apply.Fail(failure);
+            Fail(failure);
+            throw;
         }
         finally
         {
@@ -421,6 +429,7 @@ internal sealed class DurableLog : IAsyncDisposable
             _sync.Close();
             _entries.Close();
         }
+        Promises.Dispose();
     }
 
     /// <summary>Under the gate.</summary>

@@ -1,37 +1,53 @@
 using DotNext.IO;
 using DotNext.IO.Log;
+using DotNext.Net.Cluster;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 
 namespace AdvoCache.Log;
 
 /// <summary>
-/// The log as the Raft library sees it. The library's own log keeps the term and the vote, and no entries: those are in
-/// <see cref="DurableLog"/>, to which all calls for them go. (A log without the library's as its base is not possible: one member of its interface is internal.)
+/// The log as the Raft library sees it. The library's own log keeps nothing: all calls go to <see cref="DurableLog"/>.
+/// (A log without the library's as its base is not possible: one member of its interface is internal.)
 /// </summary>
 internal sealed class LibraryLog(DurableLog log, string directory)
     : WriteAheadLog(
         new() { Location = directory, MemoryManagement = MemoryManagementStrategy.SharedMemory },
         IStateMachine.CreateNoOp()),
-    IAuditTrail<IRaftLogEntry>
+    IPersistentState
 {
+    long IPersistentState.Term => log.Promises.Term;
+
     bool IAuditTrail.IsLogEntryLengthAlwaysPresented => true;
 
     long IAuditTrail.LastCommittedEntryIndex => log.LastCommittedEntryIndex;
 
     long IAuditTrail.LastEntryIndex => log.LastEntryIndex;
 
-    /// <summary>Deletes the files for its entries: there are none, so that a damaged file need not stop a node.</summary>
-    internal static void DeleteEntries(string directory)
+    /// <summary>Makes its files anew, in a directory that is its alone: they hold nothing, so that a damaged one need not stop a node.</summary>
+    /// <exception cref="IOException">The medium refuses.</exception>
+    internal static LibraryLog Create(DurableLog log, string directory)
     {
-        foreach (var name in (string[])["data", "metadata"])
-        {
-            if (Directory.Exists(Path.Combine(directory, name)))
-                Directory.Delete(Path.Combine(directory, name), recursive: true);
-        }
         if (Directory.Exists(directory))
-            File.Delete(Path.Combine(directory, "checkpoint"));
+            Directory.Delete(directory, recursive: true);
+        try
+        {
+            return new(log, directory);
+        }
+        catch (IOException refused)
+        {
+            // That of a mapped file names no path.
+            throw new IOException($"{directory} cannot be made: {refused.Message}", refused.HResult);
+        }
     }
+
+    bool IPersistentState.IsVotedFor(in ClusterMemberId id) => log.Promises.MayVoteFor(id);
+
+    ValueTask<long> IPersistentState.IncrementTermAsync(ClusterMemberId member, CancellationToken token) => new(log.Promises.IncrementTermAsync(member));
+
+    ValueTask IPersistentState.UpdateTermAsync(long term, bool resetLastVote, CancellationToken token) => new(log.Promises.UpdateTermAsync(term, resetLastVote));
+
+    ValueTask IPersistentState.UpdateVotedForAsync(ClusterMemberId member, CancellationToken token) => new(log.Promises.UpdateVotedForAsync(member));
 
     Task IAuditTrail.InitializeAsync(CancellationToken token) => Task.CompletedTask; // the node did before it started Raft
 

@@ -12,6 +12,7 @@ internal sealed class MembershipChanges(
 {
     private const string NotTheLeader = "this node is not the leader";
     private const string StartsOver = "the cluster is starting over, try again in a moment";
+    private const string MayStillTakeEffect = "no majority answered in time; the change may still take effect";
     private static readonly TimeSpan LookAgainAfter = TimeSpan.FromMilliseconds(20);
 
     private readonly SemaphoreSlim _one = new(1);
@@ -70,9 +71,12 @@ internal sealed class MembershipChanges(
                 table => table.With(table.Find(name)! with { IsVoter = true }),
                 token));
 
-    /// <summary>Writes the table of a cluster that starts over into its log.</summary>
-    internal Task<string?> RecoverAsync(LogIndex loggedVersion, CancellationToken token)
-        => AloneAsync(() => SubmitAsync(loggedVersion, members.Table, token));
+    /// <summary>Writes the table of a cluster that starts over into its log, however long that takes: nobody can join before.</summary>
+    internal async Task RecoverAsync(LogIndex loggedVersion, CancellationToken token)
+    {
+        while (members.IsRecovering && await AloneAsync(() => SubmitAsync(loggedVersion, members.Table, token)) == MayStillTakeEffect)
+            await Task.Delay(LookAgainAfter, time, token);
+    }
 
     private async Task<string?> AloneAsync(Func<Task<string?>> change)
     {
@@ -104,7 +108,7 @@ internal sealed class MembershipChanges(
 
     private async Task<string?> SubmitAsync(LogIndex expected, MemberTable table, CancellationToken token) => await submit(new(expected, table.Encode())).WaitAsync(token) switch
     {
-        null => "no majority answered in time; the change may still take effect",
+        null => MayStillTakeEffect,
         { Succeeded: true } => null,
         _ => "the members changed meanwhile, try again",
     };

@@ -17,6 +17,7 @@ public sealed class DurableLogTests : IDisposable
     private readonly ScratchFolder _folder = new();
     private readonly FakeTimeProvider _time = new();
     private long _free = long.MaxValue;
+    private Action _saveMembers = static () => { };
 
     public void Dispose() => _folder.Dispose();
 
@@ -60,13 +61,41 @@ public sealed class DurableLogTests : IDisposable
         await using var log = await Open("node");
         await Append(log, first: 1, count: 1, term: 3);
         Copy("node", "damaged");
-        var state = Path.Combine(_folder.Child("damaged"), "state");
+        var state = Path.Combine(_folder.Child("damaged"), TermFile.FileName);
         if (isEmptied)
             await File.WriteAllBytesAsync(state, []);
         else
             File.Delete(state);
         var damage = await Assert.ThrowsAsync<DamagedLogException>(() => Open("damaged"));
         Assert.Contains("term", damage.Message, StringComparison.Ordinal);
+    }
+
+    [LinuxFact]
+    public async Task A_term_that_cannot_be_written_ends_the_log()
+    {
+        var failed = new TaskCompletionSource<Exception>();
+        File.CreateSymbolicLink(Path.Combine(Directory.CreateDirectory(_folder.Child("node")).FullName, TermFile.FileName), "/dev/full");
+        await using var log = Uninitialized("node", failed.SetResult);
+
+        var refusal = await Assert.ThrowsAsync<IOException>(async () => await log.ForRaft.UpdateTermAsync(2, resetLastVote: true));
+
+        await Assert.ThrowsAsync<IOException>(() => Append(log, first: 1, count: 1, term: 2));
+        Assert.Same(refusal, await failed.Task);
+    }
+
+    [Fact]
+    public async Task Raft_votes_by_what_the_log_keeps()
+    {
+        var (self, other) = (RaftNode.IdOf("n1"), RaftNode.IdOf("n2"));
+        await using (var before = await Open("node"))
+            await before.ForRaft.UpdateVotedForAsync(other);
+        await using var log = await Open("node");
+        Assert.False(log.ForRaft.IsVotedFor(self));
+
+        await log.ForRaft.IncrementTermAsync(self);
+
+        Assert.Equal((1, 1), (log.ForRaft.Term, log.Promises.Term));
+        Assert.True(log.ForRaft.IsVotedFor(self));
     }
 
     [Fact]
@@ -319,18 +348,51 @@ public sealed class DurableLogTests : IDisposable
     [Fact]
     public async Task Older_snapshots_go_when_the_leaders_is_installed()
     {
-        var leaders = new SnapshotStore(_folder.Child("leader"), long.MaxValue, Quiet.Logger);
         var own = new SnapshotStore(_folder.Child("own"), long.MaxValue, Quiet.Logger);
         await using var log = await Open("log", snapshots: own);
         own.Take(new(), entry: 10, term: 1);
-        leaders.Take(new(), entry: 20, term: 1);
-        await leaders.Idle;
-        await using var sent = File.OpenRead(Directory.GetFiles(_folder.Child("leader")).Single());
-        await own.ReceiveAsync(sent.CopyToAsync, CancellationToken.None);
+        await Receive(own, new(), entry: 20);
 
         await log.InstallAsync(20, CancellationToken.None);
 
         await Eventually.Until("only the leader's is left", () => Directory.GetFiles(_folder.Child("own")) is [var only] && only == own.Latest?.Path);
+    }
+
+    [Fact]
+    public async Task Nothing_is_applied_to_a_snapshot_that_was_installed_by_half()
+    {
+        var failed = new TaskCompletionSource<Exception>();
+        var own = new SnapshotStore(_folder.Child("own"), long.MaxValue, Quiet.Logger);
+        await using var log = await Open("log", failed.SetResult, snapshots: own);
+        await Append(log, first: 1, count: 3);
+        Assert.True(log.TryCommitInTerm(term: 1, index: 3));
+        var state = new SheetStore();
+        state.Apply(new SetMembers(LogIndex.None, new byte[1]), SessionId.None);
+        await Receive(own, state, entry: 20);
+        _saveMembers = static () => throw new IOException("The members cannot be saved.");
+
+        var refusal = await Assert.ThrowsAsync<IOException>(async () => await log.InstallAsync(20, CancellationToken.None));
+
+        await Assert.ThrowsAsync<IOException>(() => log.WaitForApplyAsync(1, CancellationToken.None));
+        Assert.Same(refusal, await failed.Task);
+        Assert.Equal(0, log.LastAppliedEntryIndex);
+    }
+
+    /// <summary>Its node would go on to vote and to lead, and never apply anything again.</summary>
+    [Fact]
+    public async Task An_entry_that_cannot_be_read_ends_the_log()
+    {
+        var failed = new TaskCompletionSource<Exception>();
+        await using (var before = await Open("node"))
+            await Append(before, first: 1, count: 1);
+        await using var log = await Open("node", failed.SetResult);
+        var segment = Directory.GetFiles(_folder.Child("node"), "*" + Segment.Suffix, SearchOption.AllDirectories).Single();
+        File.OpenHandle(segment, FileMode.Truncate, FileAccess.Write, FileShare.ReadWrite).Dispose();
+
+        await log.CommitAsync(1, CancellationToken.None);
+
+        Assert.Throws<IOException>(() => log.Append(term: 1, []));
+        Assert.IsType<EndOfStreamException>(await failed.Task);
     }
 
     /// <summary>As the leader of that term, which has the same entries before.</summary>
@@ -374,12 +436,26 @@ public sealed class DurableLogTests : IDisposable
 
     private async Task<DurableLog> Open(string name, Action<Exception>? failed = null, Action<SafeFileHandle>? sync = null, SnapshotStore? snapshots = null)
     {
-        snapshots ??= new(_folder.Child($"{name} snapshots"), long.MaxValue, Quiet.Logger);
-        var submissions = new SubmissionQueue(TimeProvider.System, TimeSpan.FromSeconds(5));
-        var store = new ReplicatedStore(submissions, snapshots, new(TimeProvider.System), Quiet.Logger);
-        var log = new DurableLog(_folder.Child(name), store, new(() => _free, static () => true, _time, Quiet.Logger), failed ?? (static failure => Assert.Fail(failure.Message)), sync);
+        var log = Uninitialized(name, failed, sync, snapshots);
         await log.InitializeAsync(CancellationToken.None);
         return log;
+    }
+
+    private DurableLog Uninitialized(string name, Action<Exception>? failed, Action<SafeFileHandle>? sync = null, SnapshotStore? snapshots = null)
+    {
+        snapshots ??= new(_folder.Child($"{name} snapshots"), long.MaxValue, Quiet.Logger);
+        var submissions = new SubmissionQueue(TimeProvider.System, TimeSpan.FromSeconds(5));
+        var store = new ReplicatedStore(submissions, snapshots, new(TimeProvider.System), Quiet.Logger) { MembersSet = (_, _) => _saveMembers() };
+        return new(_folder.Child(name), store, new(() => _free, static () => true, _time, Quiet.Logger), failed ?? (static failure => Assert.Fail(failure.Message)), sync);
+    }
+
+    private async Task Receive(SnapshotStore own, SheetStore state, long entry)
+    {
+        var leaders = new SnapshotStore(_folder.Child("leader"), long.MaxValue, Quiet.Logger);
+        leaders.Take(state, entry, term: 1);
+        await leaders.Idle;
+        await using var sent = File.OpenRead(Directory.GetFiles(_folder.Child("leader")).Single());
+        await own.ReceiveAsync(sent.CopyToAsync, CancellationToken.None);
     }
 
     private void Copy(string from, string to)

@@ -8,6 +8,7 @@ public sealed class MembershipChangesTests : IDisposable
 {
     private readonly ScratchFolder _folder = new();
     private readonly List<SetMembers> _submitted = [];
+    private int _unanswered;
 
     public void Dispose() => _folder.Dispose();
 
@@ -22,8 +23,20 @@ public sealed class MembershipChangesTests : IDisposable
         Assert.Contains("starting over", (await changes.AdmitAsync("n3", default)).Problem, StringComparison.Ordinal);
         Assert.Empty(_submitted);
 
-        Assert.Null(await changes.RecoverAsync(LogIndex.None, default));
+        await changes.RecoverAsync(LogIndex.None, default);
         Assert.Single(_submitted);
+    }
+
+    [Fact]
+    public async Task The_table_of_a_cluster_that_starts_over_is_submitted_until_it_is_answered()
+    {
+        var members = Found("n1");
+        members.Recover(newIncarnation: 7, [Member("n1")]);
+        _unanswered = 2;
+
+        await ChangesOf(members, static () => null).RecoverAsync(LogIndex.None, default);
+
+        Assert.Equal(3, _submitted.Count);
     }
 
     /// <summary>An earlier change, whose caller gave up, takes effect while this one waits for the voters. The state machine must get to refuse this one.</summary>
@@ -70,7 +83,7 @@ public sealed class MembershipChangesTests : IDisposable
     private Task<Reply?> Submit(SetMembers change)
     {
         _submitted.Add(change);
-        return Task.FromResult<Reply?>(new Reply(Refusal.None, new(1)));
+        return Task.FromResult<Reply?>(_submitted.Count <= _unanswered ? null : new Reply(Refusal.None, new(1)));
     }
 
     private static ClusterMember Member(string name) => new(name, name, 7000, "ws://" + name, new("ws://" + name + ":8081/node"));
