@@ -214,7 +214,9 @@ internal sealed class ClientConnection
             return WriteBehindReadsAsync(command, action, key);
         if (!TrySubmit(command, action, key.Span))
             return RefuseWriteAsync();
-        return Interlocked.Read(ref _bytesInFlight) > MaxBytesInFlight ? WritesDoneAsync() : _writes.AtMostAsync(MaxWritesInFlight);
+        // While the client waits here, a large message keeps its room in the limit for all clients.
+        var bytes = Interlocked.Read(ref _bytesInFlight);
+        return bytes > MaxBytesInFlight || (bytes > MessageLimit.LittleBytes && Node.IsCongested) ? WritesDoneAsync() : _writes.AtMostAsync(MaxWritesInFlight);
     }
 
     /// <summary>Asks for a lock and waits for it as long as the request says. What the client asks for behind it waits too.</summary>

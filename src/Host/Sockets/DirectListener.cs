@@ -34,9 +34,8 @@ internal sealed class DirectListener(Socket socket, EventLoops loops, Connection
             {
                 return null;
             }
-            catch (Exception failed) when (failed is SocketException or IOException or OutOfMemoryException)
+            catch (Exception failed) when (failed is SocketException or IOException)
             {
-                // The last is also how the runtime says that the system watches no more sockets. Kestrel would never ask again.
                 accepted?.Dispose();
                 await Task.Delay(PauseAfterFailure, cancellationToken);
             }

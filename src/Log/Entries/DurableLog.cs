@@ -250,7 +250,7 @@ internal sealed class DurableLog : IAsyncDisposable
             while (last < _entries.Last && frame.WrittenCount < maxBytes)
             {
                 var entry = _entries.Get(++last);
-                RaftMessage.Add(frame, entry.Term, entry.Payload.Span);
+                RaftMessage.Add(frame, entry.Term, PayloadOf(entry));
             }
             // Entries of earlier terms are not committed by being counted (Raft, 5.4.2). On a disk it would cost reads more than it gains (docs/adr/0072).
             var onBoth = Math.Min(last, _sync.Synced);
@@ -498,7 +498,7 @@ internal sealed class DurableLog : IAsyncDisposable
     /// <summary>An index and a term name one entry, or Raft is broken: then this node stops before it acknowledges what it has not.</summary>
     private void ThrowIfOther(long index, ReadOnlySpan<byte> payload)
     {
-        if (_entries.Get(index).Payload.Span.SequenceEqual(payload))
+        if (PayloadOf(_entries.Get(index)).SequenceEqual(payload))
             return;
         var broken = DamagedLogException.Entry(index);
         Fail(broken);
@@ -567,6 +567,20 @@ internal sealed class DurableLog : IAsyncDisposable
         finally
         {
             Volatile.Write(ref _isTidying, 0);
+        }
+    }
+
+    /// <summary>Under the gate. Raft would take a failure for the other node's, and try for ever.</summary>
+    private ReadOnlySpan<byte> PayloadOf(in StoredEntry entry)
+    {
+        try
+        {
+            return entry.Payload.Span;
+        }
+        catch (IOException unreadable)
+        {
+            Fail(unreadable);
+            throw;
         }
     }
 

@@ -158,15 +158,7 @@ internal sealed class RaftConnection : IDisposable
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) != 0)
             return;
-        try
-        {
-            // Wakes whoever sleeps in the kernel for this socket.
-            _socket.Shutdown(SocketShutdown.Both);
-        }
-        catch (SocketException)
-        {
-            // It has ended by itself.
-        }
+        ShutDown();
         _socket.Dispose();
         _closed.Cancel();
         _closed.Dispose();
@@ -234,6 +226,19 @@ internal sealed class RaftConnection : IDisposable
         }
     }
 
+    private void ShutDown()
+    {
+        try
+        {
+            // Wakes whoever sleeps in the kernel for this socket.
+            _socket.Shutdown(SocketShutdown.Both);
+        }
+        catch (SocketException)
+        {
+            // It has ended by itself.
+        }
+    }
+
     /// <summary>What the kernel takes at once.</summary>
     private int SendSome(ReadOnlySpan<byte> bytes)
     {
@@ -243,8 +248,13 @@ internal sealed class RaftConnection : IDisposable
             try
             {
                 var sent = _socket.Send(bytes[total..], SocketFlags.None, out var error);
+                if (error == SocketError.WouldBlock)
+                    return total;
                 if (error != SocketError.Success)
-                    return error == SocketError.WouldBlock ? total : bytes.Length;
+                {
+                    ShutDown(); // the next frame would be taken for the rest of this one
+                    return bytes.Length;
+                }
                 total += sent;
             }
             catch (ObjectDisposedException)

@@ -7,7 +7,7 @@ namespace AdvoCache.Log;
 
 /// <summary>
 /// The Raft port. Only nodes that proved themselves are served, each connection by a thread of its own. It goes on accepting whatever happens to single
-/// connections or for want of file descriptors or epoll watches, because a node whose Raft port is deaf holds up the cluster.
+/// connections or for want of file descriptors, because a node whose Raft port is deaf holds up the cluster.
 /// </summary>
 internal sealed class RaftListener(Socket port, RaftPeers peers, Action<string, RaftConnection> serve, ILogger logger) : IAsyncDisposable
 {
@@ -73,7 +73,7 @@ internal sealed class RaftListener(Socket port, RaftPeers peers, Action<string, 
             {
                 return;
             }
-            catch (Exception failed) when (failed is SocketException or OutOfMemoryException)
+            catch (SocketException failed)
             {
                 _handshakes.Release();
                 logger.RaftAcceptFailed(failed.Message);
@@ -115,16 +115,7 @@ internal sealed class RaftListener(Socket port, RaftPeers peers, Action<string, 
         var serving = new Task(() => serve(name, connection), TaskCreationOptions.LongRunning);
         _served[connection] = serving;
         _ = serving.ContinueWith(_ => _served.TryRemove(connection, out var _), TaskScheduler.Default);
-        try
-        {
-            serving.Start(TaskScheduler.Default);
-        }
-        catch (TaskSchedulerException)
-        {
-            // Left open, it would show for ever that the member lives.
-            connection.Dispose();
-            logger.RaftAcceptFailed("the system has no thread left");
-        }
+        serving.Start(TaskScheduler.Default);
         if (_stopping.IsCancellationRequested)
             connection.Dispose();
     }

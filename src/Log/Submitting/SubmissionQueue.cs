@@ -42,6 +42,8 @@ internal sealed class SubmissionQueue
     /// <summary>Commands waiting for their outcome.</summary>
     internal int Pending => Volatile.Read(ref _pending);
 
+    internal long PendingBytes => Volatile.Read(ref _pendingBytes);
+
     /// <summary>Puts a command at the end of the queue. False: there are too many already, and nothing was queued.</summary>
     internal bool TrySubmit<TCommand>(in TCommand command, NodeRun run, SessionId by, Submission submission)
         where TCommand : struct, ICommand<TCommand>

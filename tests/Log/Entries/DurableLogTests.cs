@@ -378,9 +378,11 @@ public sealed class DurableLogTests : IDisposable
         Assert.Equal(0, log.LastAppliedEntryIndex);
     }
 
-    /// <summary>Its node would go on to vote and to lead, and never apply anything again.</summary>
-    [Fact]
-    public async Task An_entry_that_cannot_be_read_ends_the_log()
+    /// <summary>Its node would go on to vote and to lead, and never get past that entry.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_entry_that_cannot_be_read_ends_the_log(bool isForFollower)
     {
         var failed = new TaskCompletionSource<Exception>();
         await using (var before = await Open("node"))
@@ -389,7 +391,10 @@ public sealed class DurableLogTests : IDisposable
         var segment = Directory.GetFiles(_folder.Child("node"), "*" + Segment.Suffix, SearchOption.AllDirectories).Single();
         File.OpenHandle(segment, FileMode.Truncate, FileAccess.Write, FileShare.ReadWrite).Dispose();
 
-        await log.CommitAsync(1, CancellationToken.None);
+        if (isForFollower)
+            Assert.Throws<EndOfStreamException>(() => log.TryWriteMessage(new(), RaftRequest.Append, term: 1, after: 0, maxBytes: 1024, completesMajority: false, out _, out _));
+        else
+            await log.CommitAsync(1, CancellationToken.None);
 
         Assert.Throws<IOException>(() => log.Append(term: 1, []));
         Assert.IsType<EndOfStreamException>(await failed.Task);

@@ -1,0 +1,66 @@
+using System.Collections.Immutable;
+using AdvoCache.Tests.Support;
+using Xunit.Abstractions;
+
+namespace AdvoCache.Tests.Cluster;
+
+/// <summary>Other tenants wait behind the writes that are on their way, and they take memory. While no majority answers, those can be counted.</summary>
+public sealed class WritesInFlightTests(ITestOutputHelper output) : ClusterTest(output)
+{
+    protected override ImmutableDictionary<string, string> Variables =>
+        NodeSettings.With(("ADVO_ISOLATION_MS", "60000"), ("ADVO_REQUEST_TIMEOUT_MS", "60000"), ("ADVO_MAX_DATA_BYTES", $"{64 << 20}"));
+
+    [Fact]
+    public async Task A_connection_has_four_scans_on_their_way_and_the_others_follow()
+    {
+        var follower = await Cluster.WaitForFollower();
+        await using var client = await RawWebSocket.Open(follower, Sheet, Password);
+        var others = PauseAllBut(follower);
+        string[] scans = [.. Enumerable.Range(0, 20).Select(static i => i % 2 == 0 ? """{"action":"delete_prefix","prefix":"p"}""" : """{"action":"delete_suffix","suffix":"s"}""")];
+
+        await client.SendTogether(scans);
+        await UntilPending(follower, 4);
+        others.ForEach(static node => node.Resume());
+
+        await Succeed(client, scans.Length);
+    }
+
+    [Fact]
+    public async Task At_a_congested_node_large_writes_go_one_by_one_and_small_ones_as_ever()
+    {
+        var follower = await Cluster.WaitForFollower();
+        await using var filler = await RawWebSocket.Open(follower, Sheet, Password);
+        await using var large = await RawWebSocket.Open(follower, Sheet + "-large", Password);
+        await using var small = await RawWebSocket.Open(follower, Sheet + "-small", Password);
+        var others = PauseAllBut(follower);
+        await filler.SendTogether(Sets(2, (4 << 20) - 1024));
+        await UntilPending(follower, 2);
+
+        var sending = large.SendTogether(Sets(3, 70_000));
+        await UntilPending(follower, 2 + 1);
+        await small.SendTogether(Sets(10, 100));
+        await UntilPending(follower, 2 + 1 + 10);
+        others.ForEach(static node => node.Resume());
+
+        await Task.WhenAll(sending, Succeed(filler, 2), Succeed(large, 3), Succeed(small, 10));
+    }
+
+    private static string[] Sets(int count, int valueBytes)
+        => [.. Enumerable.Repeat($$"""{"action":"set","key":"k","value":"{{new string('v', valueBytes)}}"}""", count)];
+
+    private static async Task Succeed(RawWebSocket client, int requests)
+    {
+        for (var i = 0; i < requests; i++)
+            Assert.True((await client.Receive(Eventually.DefaultTimeout)).Json().Succeeded());
+    }
+
+    private List<NodeProcess> PauseAllBut(NodeProcess asked)
+    {
+        var others = Cluster.Nodes.Where(node => node != asked).ToList();
+        others.ForEach(static node => node.Pause());
+        return others;
+    }
+
+    private Task UntilPending(NodeProcess node, int writes)
+        => Eventually.Until($"{writes} wait", async () => (await node.Status())?.Pending == writes, seen: () => Cluster.Output);
+}
