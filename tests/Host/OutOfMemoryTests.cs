@@ -4,6 +4,22 @@ namespace AdvoCache.Tests.Host;
 
 public sealed class OutOfMemoryTests
 {
+    [Theory]
+    [InlineData(768, 8, null)]
+    [InlineData(384, 4, null)]
+    [InlineData(384, 8, "at most 4194304 bytes")]
+    public async Task A_node_warns_at_its_start_if_its_heap_is_small_for_the_longest_message(int heapMiB, int messageMiB, string? advice)
+    {
+        using var node = new HostProcess([("DOTNET_GCHeapHardLimit", $"{heapMiB << 20:x}"), ("ADVO_MAX_MESSAGE_BYTES", $"{messageMiB << 20}")], "--port", "127.0.0.1:0");
+        await node.PortAsync();
+
+        var warnings = node.Output.Where(static line => line.Contains("ADVO_MAX_MESSAGE_BYTES", StringComparison.Ordinal));
+        if (advice is null)
+            Assert.Empty(warnings);
+        else
+            Assert.Contains(advice, Assert.Single(warnings), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_node_that_runs_out_of_memory_ends_and_says_so()
     {

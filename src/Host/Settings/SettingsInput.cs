@@ -13,11 +13,15 @@ public sealed record SettingsInput
     public IReadOnlyDictionary<string, string> EnvironmentVariables { get; init; } = Nothing;
     public IReadOnlyDictionary<string, string> CommandLine { get; init; } = Nothing;
 
+    /// <summary>What the heap may grow to.</summary>
+    public long HeapBytes { get; init; } = long.MaxValue;
+
     public static SettingsInput OfThisProcess(IReadOnlyDictionary<string, string> commandLine) => new()
     {
         WorkingDirectory = Directory.GetCurrentDirectory(),
         EnvironmentVariables = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
             .ToDictionary(entry => (string)entry.Key, entry => entry.Value as string ?? "", StringComparer.Ordinal),
         CommandLine = commandLine,
+        HeapBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes,
     };
 }

@@ -12,14 +12,27 @@ internal static partial class SocketCalls
     private const int DontWait = 0x40;
     private const int NoSignal = 0x4000;
     private const int TryAgain = 11;
+    private const int Sending = 1;
 
     /// <summary>How many bytes came, none at the end of the connection; or <see cref="NotReady"/>. Without room it tells just whether it is ready.</summary>
     internal static int Receive(SafeSocketHandle socket, Span<byte> room) => room.IsEmpty
         ? Math.Min(0, Checked(Receive(socket, [0], 1, DontWait | Peek)))
         : Checked(Receive(socket, room, room.Length, DontWait));
 
-    /// <summary>How many bytes were taken, or <see cref="NotReady"/>.</summary>
-    internal static int Send(SafeSocketHandle socket, ReadOnlySpan<byte> bytes) => Checked(Send(socket, bytes, bytes.Length, DontWait | NoSignal));
+    /// <summary>How many bytes were taken, or <see cref="NotReady"/>. Behind a failure the other end reads the end of the connection; what it has sent can still be read.</summary>
+    internal static int Send(SafeSocketHandle socket, ReadOnlySpan<byte> bytes)
+    {
+        try
+        {
+            return Checked(Send(socket, bytes, bytes.Length, DontWait | NoSignal));
+        }
+        catch (IOException)
+        {
+            // If the system only lacked memory, the connection is sound, and the other end would wait for ever.
+            _ = ShutDown(socket, Sending);
+            throw;
+        }
+    }
 
     private static int Checked(nint result)
         => result >= 0 || Marshal.GetLastPInvokeError() == TryAgain ? (int)result : throw new IOException(Marshal.GetLastPInvokeErrorMessage());
@@ -31,4 +44,8 @@ internal static partial class SocketCalls
     [LibraryImport("libc", EntryPoint = "send", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial nint Send(SafeSocketHandle socket, ReadOnlySpan<byte> bytes, nint length, int flags);
+
+    [LibraryImport("libc", EntryPoint = "shutdown")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int ShutDown(SafeSocketHandle socket, int direction);
 }

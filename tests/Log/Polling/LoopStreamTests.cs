@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using AdvoCache.Log;
 using AdvoCache.Tests.Log.Raft;
 
@@ -42,6 +43,17 @@ public sealed class LoopStreamTests : IDisposable
         await using var other = _loops.StreamOf(_far);
         await Task.WhenAll(writing, other.ReadExactlyAsync(arrived).AsTask()).WaitAsync(Patience);
         Assert.True(sent.AsSpan().SequenceEqual(arrived));
+    }
+
+    [LinuxFact]
+    public async Task A_send_that_fails_on_a_sound_connection_ends_it_for_the_other_end_whose_bytes_are_still_read()
+    {
+        // Bytes that are nowhere: the failure that a test can ask of the system.
+        Assert.Throws<IOException>(() => SocketCalls.Send(_near.SafeHandle, new(ref Unsafe.NullRef<byte>())));
+
+        Assert.Equal(0, await _far.ReceiveAsync(new byte[1]).WaitAsync(Patience));
+        await _far.SendAsync(new byte[3]);
+        Assert.Equal(3, await ReadAsync());
     }
 
     [LinuxFact]
