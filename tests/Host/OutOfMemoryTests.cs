@@ -7,13 +7,14 @@ public sealed class OutOfMemoryTests
     [Theory]
     [InlineData(768, 8, null)]
     [InlineData(384, 4, null)]
-    [InlineData(384, 8, "at most 4194304 bytes")]
-    public async Task A_node_warns_at_its_start_if_its_heap_is_small_for_the_longest_message(int heapMiB, int messageMiB, string? advice)
+    [InlineData(384, 8, "ADVO_MAX_MESSAGE_BYTES=4194304")]
+    [InlineData(192, 2, "ADVO_HISTORY_BYTES=33554432")]
+    public async Task A_node_warns_at_its_start_if_its_heap_is_small_for_its_limits(int heapMiB, int messageMiB, string? advice)
     {
         using var node = new HostProcess([("DOTNET_GCHeapHardLimit", $"{heapMiB << 20:x}"), ("ADVO_MAX_MESSAGE_BYTES", $"{messageMiB << 20}")], "--port", "127.0.0.1:0");
         await node.PortAsync();
 
-        var warnings = node.Output.Where(static line => line.Contains("ADVO_MAX_MESSAGE_BYTES", StringComparison.Ordinal));
+        var warnings = node.Output.Where(static line => line.Contains("out of memory", StringComparison.Ordinal));
         if (advice is null)
             Assert.Empty(warnings);
         else

@@ -6,9 +6,6 @@ namespace AdvoCache.Host;
 /// </summary>
 public static class SettingsLoader
 {
-    /// <summary>A value is copied many times on its way, and many are under way together (docs/operating.md, "Out of memory").</summary>
-    private const int HeapBytesPerMessageByte = 96;
-
     public static LoadedSettings Load(SettingsInput input)
     {
         var problems = new List<SettingsProblem>();
@@ -26,8 +23,8 @@ public static class SettingsLoader
         settings = settings with { DataDirectory = Path.GetFullPath(settings.DataDirectory, input.WorkingDirectory) };
         CheckTogether(settings, problems);
 
-        var warnings = sources.SelectMany(WarningsAboutNames).Distinct(StringComparer.Ordinal).Concat(WarningsAboutSafety(settings, input.HeapBytes));
-        return new LoadedSettings(settings, problems, [.. warnings]);
+        var warnings = sources.SelectMany(WarningsAboutNames).Distinct(StringComparer.Ordinal).Concat(WarningsAboutSafety(settings));
+        return new LoadedSettings(settings, problems, [.. warnings, .. HeapWarnings.Of(settings, input.HeapBytes)]);
     }
 
     /// <summary>What advo is told; it may well run in the same environment.</summary>
@@ -79,18 +76,12 @@ public static class SettingsLoader
         return NearestName.Of(bare, SettingsTable.Rows.Select(row => row.Name));
     }
 
-    private static IEnumerable<string> WarningsAboutSafety(Settings settings, long heapBytes)
+    private static IEnumerable<string> WarningsAboutSafety(Settings settings)
     {
         if (settings.ClusterSecret.IsDerived && settings.SpansMachines)
         {
             yield return "ADVO_CLUSTER_SECRET is not set and the members are on more than one machine: whoever knows ADVO_MEMBERS can pass for a node;"
                 + $" set the same secret of at least {Secret.MinimumLength} characters on every node";
-        }
-        var longest = heapBytes / HeapBytesPerMessageByte;
-        if (settings.MaxMessageBytes > longest)
-        {
-            yield return $"ADVO_MAX_MESSAGE_BYTES: messages of {settings.MaxMessageBytes} bytes may run this node out of memory, because its heap may take only {heapBytes >> 20} MiB:"
-                + $" give it more, or allow at most {longest} bytes on every node";
         }
     }
 }
