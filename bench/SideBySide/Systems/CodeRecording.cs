@@ -12,5 +12,7 @@ internal static class CodeRecording
         environment["DOTNET_TC_OnStackReplacement"] = "0";
         environment["DOTNET_ReadyToRun"] = "0";
         environment["DOTNET_TieredPGO_InstrumentOnlyHotCode"] = "0";
+        // Nor are methods without a branch, which the compiler would then take for cold.
+        environment["DOTNET_JitMinimalJitProfiling"] = "0";
     }
 }
