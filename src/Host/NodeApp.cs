@@ -64,15 +64,16 @@ internal static class NodeApp
         app.Logger.Listening(address);
         await node.StartAsync(broadcaster, cancellationToken);
         using var stopping = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var supervisor = new Supervisor(TimeProvider.System, app.Logger, stopping.Token);
         var beating = Task.WhenAll(
-            replicas.BeatAsync(node, Encoding.UTF8.GetBytes(settings.Node), stopping.Token),
-            idle.RunAsync(node, stopping.Token),
-            broadcaster.KeepAliveAsync(TimeProvider.System, stopping.Token),
-            services.Contents.RunAsync(node, stopping.Token));
+            supervisor.RunAsync(token => replicas.BeatAsync(node, Encoding.UTF8.GetBytes(settings.Node), token)),
+            supervisor.RunAsync(token => idle.RunAsync(node, token)),
+            supervisor.RunAsync(token => broadcaster.KeepAliveAsync(TimeProvider.System, token)),
+            supervisor.RunAsync(token => services.Contents.RunAsync(node, token)));
 
         await Task.WhenAny(Task.Delay(Timeout.Infinite, cancellationToken), node.Broken);
         await stopping.CancelAsync();
-        await beating.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await beating;
         if (node.Broken.IsCompleted)
         {
             app.Logger.Broken((await node.Broken).Message);

@@ -106,7 +106,8 @@ public sealed partial class CacheNode : IAsyncDisposable
         _eviction = new(this, _store, Clock, time, options.CleanupInterval);
         _membership = new(_members, () => Leading, change => SubmitAsync(change, SessionId.None), SuspectAsync, time, options.RequestTimeout);
         _admission = new(_members, options.Secret, _snapshots, time, _logger);
-        _linkServer = new(_peers, () => Leading, new(_members, _peers, _log, _store, retention, _membership, () => IsLeading, _logger), Gossip, _logger);
+        var joins = new JoinServer(_members, _peers, _log, _store, retention, _membership, () => IsLeading, _logger);
+        _linkServer = new(_peers, () => Leading, joins, new(_log, _store, retention, _volume, time, _logger), Gossip, _logger);
     }
 
     /// <summary>This node's reading of cluster time.</summary>
@@ -166,13 +167,14 @@ public sealed partial class CacheNode : IAsyncDisposable
         if (_members.IsAdmitted)
             await StartRaftAsync(token);
         _loops.Add(AdmitAsync());
-        _loops.Add(Loop(FollowLeadershipAsync));
-        _loops.Add(Loop(_reads.RunAsync));
-        _loops.Add(Loop(_majority.RunAsync));
-        _loops.Add(Loop(KeepVolumeDutyAsync));
-        _loops.Add(Loop(HousekeepAsync));
-        _loops.Add(Loop(FlushTouchesAsync));
-        _loops.Add(Loop(LearnOfRemovalAsync));
+        var supervisor = new Supervisor(_time, _logger, _stopping.Token);
+        _loops.Add(supervisor.RunAsync(FollowLeadershipAsync));
+        _loops.Add(supervisor.RunAsync(_reads.RunAsync));
+        _loops.Add(supervisor.RunAsync(_majority.RunAsync));
+        _loops.Add(supervisor.RunAsync(KeepVolumeDutyAsync));
+        _loops.Add(supervisor.RunAsync(HousekeepAsync));
+        _loops.Add(supervisor.RunAsync(FlushTouchesAsync));
+        _loops.Add(supervisor.RunAsync(LearnOfRemovalAsync));
     }
 
     /// <summary>
@@ -319,8 +321,8 @@ public sealed partial class CacheNode : IAsyncDisposable
         if (_raft is not null)
             await _raft.DisposeAsync();
         _raftPort?.Dispose();
-        await _snapshots.Idle;
         await _log.DisposeAsync();
+        await _snapshots.Idle;
         await _hasher.Idle;
         await _directoryLock.DisposeAsync();
         _leaving.Dispose();
@@ -398,26 +400,6 @@ public sealed partial class CacheNode : IAsyncDisposable
         _logger.RunLost();
         _run = NewRun();
         Join();
-    }
-
-    private async Task Loop(Func<CancellationToken, Task> loop)
-    {
-        while (!_stopping.IsCancellationRequested)
-        {
-            try
-            {
-                await loop(_stopping.Token);
-            }
-            catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
-            {
-                return;
-            }
-            catch (Exception failure)
-            {
-                _logger.Unexpected(failure, loop.Method.Name);
-                await Task.Delay(TimeSpan.FromMilliseconds(100), _time, CancellationToken.None);
-            }
-        }
     }
 
     /// <summary>For a log that is longer than it has to be. A volume in memory may promise more than this process is allowed (docs/adr/0086).</summary>

@@ -20,6 +20,9 @@ internal static partial class LogLines
     [LoggerMessage(104, LogLevel.Error, "The snapshot {File} is damaged and ignored")]
     internal static partial void SnapshotDamaged(this ILogger logger, string file);
 
+    [LoggerMessage(164, LogLevel.Error, "The snapshot {File} cannot be sent to {Node} ({Reason}). This node takes another from its memory; check its disk")]
+    internal static partial void SnapshotUnreadable(this ILogger logger, string file, string node, string reason);
+
     [LoggerMessage(105, LogLevel.Information, "{Node} is too far behind for the log: it is sent the snapshot of log entry {Entry}, {Bytes} bytes")]
     internal static partial void SnapshotSent(this ILogger logger, string node, long entry, long bytes);
 

@@ -39,9 +39,7 @@ internal sealed class IdleIndex(TimeSpan interval, TimeProvider time)
 
     internal async Task RunAsync(CacheNode node, CancellationToken token)
     {
-        if (interval <= TimeSpan.Zero)
-            return;
-        using var timer = new PeriodicTimer(interval / BeatsInInterval, time);
+        using var timer = new PeriodicTimer(interval > TimeSpan.Zero ? interval / BeatsInInterval : Timeout.InfiniteTimeSpan, time);
         while (await timer.WaitForNextTickAsync(token))
         {
             node.Read(this, static (store, idle) => idle.Beat(store.Index));

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 namespace AdvoCache.Log;
 
 /// <summary>
-/// What a node does for others that have no log, or one that ends too early: tells what it is itself, sends its snapshot, and as the leader
+/// What a node does for others that have no log: tells what it is itself, and as the leader
 /// lets them in. Letting in is safe because the change that gives the joining node its new incarnation is committed without it, by a
 /// majority of nodes in this leader's term: so no later term can hold a vote of its former self, and everything that its former self may
 /// have acknowledged is on this leader's medium when that change shuts it out, and goes into the state that it gets.
@@ -52,23 +52,6 @@ internal sealed class JoinServer(
             await StateTransfer.SendAsync(link, state, entry, entryTerm, token);
         }
         await CompleteAsync(link, name, admitted.Incarnation, token);
-    }
-
-    /// <summary>Sends this node's latest snapshot to a node whose log ends before it.</summary>
-    internal async Task SendSnapshotAsync(LinkSocket link, string name, CancellationToken token)
-    {
-        if (store.LatestSnapshot is not { } latest)
-        {
-            await link.SendAsync(LinkHandshake.Refused("it has no snapshot"), token);
-            return;
-        }
-        retention.Sending(name, latest.Index);
-        await using var file = latest.Open();
-        logger.SnapshotSent(name, latest.Index, latest.FileBytes);
-        await StateTransfer.BeginAsync(link, new(latest.Index, latest.Term, log.Promises.Term, Incarnation: 0), token);
-        await StateTransfer.SendAsync(link, file, token);
-        // It closes the link when it has everything; the last of it may still be on its way.
-        await link.ReceiveAsync(token);
     }
 
     /// <summary>Waits until the node says that it takes part, then lets it count.</summary>

@@ -192,6 +192,13 @@ internal sealed class ReplicatedStore : IEntryApplier, ICommandObserver
         Install(installed);
     }
 
+    /// <summary>To be called between two entries. Completes when the new one is written, or has failed.</summary>
+    internal Task ReplaceSnapshotAsync(SnapshotFile damaged)
+    {
+        _snapshots.Replace(damaged, _store, _reaches.Entry, _reaches.Term);
+        return _snapshots.Idle;
+    }
+
     public void ShowNewestSnapshot() => _snapshots.ShowNewest();
 
     public void DeleteSnapshotsBefore(long index) => _snapshots.DeleteOlderThan(index);

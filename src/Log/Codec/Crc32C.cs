@@ -22,9 +22,10 @@ internal static class Crc32C
     private static bool HasInstructions
         => (X86.Sse42.X64.IsSupported && X86.Pclmulqdq.IsSupported) || (Arm.Crc32.Arm64.IsSupported && Arm.Aes.IsSupported && BitConverter.IsLittleEndian);
 
-    internal static uint Of(ReadOnlySpan<byte> bytes)
+    /// <summary>Of the bytes, behind those whose checksum is <paramref name="before"/>.</summary>
+    internal static uint Of(ReadOnlySpan<byte> bytes, uint before = 0)
     {
-        var crc = uint.MaxValue;
+        var crc = ~before;
         for (; HasInstructions && bytes.Length >= 3 * PartBytes; bytes = bytes[(3 * PartBytes)..])
             crc = OfThreeParts(crc, MemoryMarshal.Cast<byte, ulong>(bytes[..(3 * PartBytes)]));
         for (; bytes.Length >= sizeof(ulong); bytes = bytes[sizeof(ulong)..])

@@ -109,6 +109,21 @@ internal sealed class ApplyLoop
         _worker.Wake();
     }
 
+    /// <summary>Does something in the applier's place. Throws instead what an entry failed with, which may be half applied.</summary>
+    internal async Task<TResult> BetweenEntriesAsync<TResult>(Func<TResult> work)
+    {
+        await ClaimAsync();
+        try
+        {
+            await WaitAsync(Applied, CancellationToken.None);
+            return work();
+        }
+        finally
+        {
+            Release(Applied);
+        }
+    }
+
     /// <summary>Applies nothing any more and says why to all who wait.</summary>
     internal void Fail(Exception failure)
     {

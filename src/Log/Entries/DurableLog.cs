@@ -369,6 +369,9 @@ internal sealed class DurableLog : IAsyncDisposable
     /// <summary>Completes when an entry has been applied, on the thread that applied it.</summary>
     internal Task WaitForApplyAsync(long index, CancellationToken token) => _apply.WaitAsync(index, token);
 
+    /// <inheritdoc cref="ApplyLoop.BetweenEntriesAsync"/>
+    internal Task<TResult> BetweenEntriesAsync<TResult>(Func<TResult> work) => _apply.BetweenEntriesAsync(work);
+
     /// <summary>Shows entries to the library, which looks at their terms and counts them. The snapshot alone if it stands for the first of them.</summary>
     internal ValueTask<TResult> ReadAsync<TResult>(ILogEntryConsumer<IRaftLogEntry, TResult> reader, long from, long to, CancellationToken token)
     {

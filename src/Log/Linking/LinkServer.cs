@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 namespace AdvoCache.Log;
 
 /// <summary>The served end of a node link: lets the other node prove itself, then does what it came for.</summary>
-internal sealed class LinkServer(RaftPeers peers, Func<LeaderTerm?> leading, JoinServer joins, GossipSet gossip, ILogger logger)
+internal sealed class LinkServer(RaftPeers peers, Func<LeaderTerm?> leading, JoinServer joins, SnapshotServer snapshots, GossipSet gossip, ILogger logger)
 {
     internal const string NotTheLeader = "not the leader";
 
@@ -50,7 +50,7 @@ internal sealed class LinkServer(RaftPeers peers, Func<LeaderTerm?> leading, Joi
         }
         else if (other.Purpose == LinkPurpose.Fetch)
         {
-            await joins.SendSnapshotAsync(link, other.Name, stopping);
+            await snapshots.SendAsync(link, other.Name, stopping);
         }
         else if (leading() is not { } term)
         {

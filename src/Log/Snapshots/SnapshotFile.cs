@@ -26,6 +26,22 @@ internal sealed class SnapshotFile(string path, long index, long term, long leng
 
     internal FileStream Open() => new(Path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0, useAsync: false);
 
+    /// <summary>Reads all of the file; answers what is wrong with it, or null.</summary>
+    internal string? FindDamage()
+    {
+        try
+        {
+            using var file = new BufferedStream(Open());
+            if (file.Length != FileBytes)
+                return $"it has {file.Length} bytes instead of {FileBytes}";
+            return SnapshotFormat.HasValidChecksums(file) ? null : "a checksum is wrong";
+        }
+        catch (Exception unread) when (unread is IOException or UnauthorizedAccessException)
+        {
+            return unread.Message;
+        }
+    }
+
     public ValueTask WriteToAsync<TWriter>(TWriter writer, CancellationToken token)
         where TWriter : IAsyncBinaryWriter
         => writer.Invoke(SnapshotFormat.Header(Index, Term), token);

@@ -10,6 +10,7 @@ namespace AdvoCache.Log;
 internal static class SnapshotFormat
 {
     internal const int HeaderBytes = 8 + 8 + 8 + 4;
+    internal const int CheckedAtOnceBytes = 64 * 1024;
     private const int BlockHeaderBytes = 8;
     private const int MaxBlockBytes = 256 * 1024 * 1024;
     private const ulong Magic = 0x01_50414e53_4f56_44UL; // "DVO SNAP", form 1
@@ -38,28 +39,59 @@ internal static class SnapshotFormat
     /// <summary>Reads a whole snapshot; null when it is damaged, cut off or of another form.</summary>
     internal static LoadedSnapshot? Read(Stream input)
     {
-        Span<byte> header = stackalloc byte[HeaderBytes];
-        if (input.ReadAtLeast(header, HeaderBytes, throwOnEndOfStream: false) < HeaderBytes
-            || BinaryPrimitives.ReadUInt64LittleEndian(header) != Magic
-            || BinaryPrimitives.ReadUInt32LittleEndian(header[24..]) != Crc32C.Of(header[..24]))
-        {
+        if (ReadHeader(input) is not var (entry, term))
             return null;
-        }
-        var entry = BinaryPrimitives.ReadInt64LittleEndian(header[8..]);
-        var term = BinaryPrimitives.ReadInt64LittleEndian(header[16..]);
         var loader = new StateImageLoader();
-        var blockHeader = header[..BlockHeaderBytes];
         var buffer = new ArrayBufferWriter<byte>();
-        while (input.ReadAtLeast(blockHeader, BlockHeaderBytes, throwOnEndOfStream: false) == BlockHeaderBytes)
+        var maxBlockBytes = Math.Min(MaxBlockBytes, input.Length);
+        while (ReadBlockHeader(input) is var (length, crc))
         {
-            var length = BinaryPrimitives.ReadInt32LittleEndian(blockHeader);
-            var crc = BinaryPrimitives.ReadUInt32LittleEndian(blockHeader[4..]);
-            if (length is < 1 or > MaxBlockBytes)
+            if (length < 1 || length > maxBlockBytes)
                 return null;
             var block = buffer.GetMemory(length)[..length];
-            if (input.ReadAtLeast(block.Span, length, throwOnEndOfStream: false) < length || Crc32C.Of(block.Span) != crc || !loader.TryAdd(block))
+            if (!TryFill(input, block.Span) || Crc32C.Of(block.Span) != crc || !loader.TryAdd(block))
                 return null;
         }
         return loader.Finish() is { } store ? new(store, entry, term) : null;
     }
+
+    /// <summary>Takes little memory, whatever a damaged length says. It builds no state, so it does not notice a cut between two blocks.</summary>
+    internal static bool HasValidChecksums(Stream input)
+    {
+        if (ReadHeader(input) is null)
+            return false;
+        var buffer = new byte[CheckedAtOnceBytes];
+        while (ReadBlockHeader(input) is var (length, crc))
+        {
+            var found = 0u;
+            for (var left = length; left > 0; left -= buffer.Length)
+            {
+                var piece = buffer.AsSpan(0, Math.Min(left, buffer.Length));
+                if (!TryFill(input, piece))
+                    return false;
+                found = Crc32C.Of(piece, found);
+            }
+            if (length < 1 || found != crc)
+                return false;
+        }
+        return true;
+    }
+
+    private static (long Entry, long Term)? ReadHeader(Stream input)
+    {
+        Span<byte> header = stackalloc byte[HeaderBytes];
+        return TryFill(input, header)
+            && BinaryPrimitives.ReadUInt64LittleEndian(header) == Magic
+            && BinaryPrimitives.ReadUInt32LittleEndian(header[24..]) == Crc32C.Of(header[..24])
+            ? (BinaryPrimitives.ReadInt64LittleEndian(header[8..]), BinaryPrimitives.ReadInt64LittleEndian(header[16..]))
+            : null;
+    }
+
+    private static (int Length, uint Crc)? ReadBlockHeader(Stream input)
+    {
+        Span<byte> header = stackalloc byte[BlockHeaderBytes];
+        return TryFill(input, header) ? (BinaryPrimitives.ReadInt32LittleEndian(header), BinaryPrimitives.ReadUInt32LittleEndian(header[4..])) : null;
+    }
+
+    private static bool TryFill(Stream input, Span<byte> buffer) => input.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false) == buffer.Length;
 }

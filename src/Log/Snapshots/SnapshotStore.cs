@@ -147,6 +147,14 @@ internal sealed class SnapshotStore
         _writing = Task.Factory.StartNew(() => Write(state, entry, term), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
+    /// <summary>Takes a snapshot in place of one that has gone bad, unless a newer one is there or under way. For whoever is in the applier.</summary>
+    internal void Replace(SnapshotFile damaged, SheetStore store, long entry, long term)
+    {
+        // In the order in which a snapshot passes through them.
+        if (_writing.IsCompleted && _heldBack is null && _latest == damaged)
+            Take(store, entry, term);
+    }
+
     /// <summary>
     /// Gets the leader's snapshot and reads the state from it, beside the running node: it becomes this node's own when the log installs it.
     /// </summary>

@@ -141,6 +141,25 @@ public sealed class ApplyLoopTests
         Assert.True(applying!.Join(TimeSpan.FromSeconds(20)));
     }
 
+    [Fact]
+    public async Task Entries_wait_for_what_is_done_between_them()
+    {
+        Assert.Equal(0, await _loop.BetweenEntriesAsync(() =>
+        {
+            Commit(2);
+            return _loop.Applied;
+        }));
+        await _loop.WaitAsync(2, CancellationToken.None).WaitAsync(TimeSpan.FromSeconds(20));
+    }
+
+    [Fact]
+    public async Task Nothing_is_done_with_a_state_in_which_an_entry_has_failed()
+    {
+        _applier.Fails = static index => index == 2;
+        Commit(2);
+        await Assert.ThrowsAsync<InvalidDataException>(() => _loop.BetweenEntriesAsync(static () => true));
+    }
+
     /// <summary>Commits so many entries on a thread that is none of the pool; answers how many of them that thread applied.</summary>
     private async Task<int> AppliedHereAsync(int entries)
     {

@@ -25,6 +25,7 @@ public sealed class SnapshotFormatTests
         {
             bytes[place] ^= (byte)(flip | 1);
             Assert.Null(SnapshotFormat.Read(new MemoryStream(bytes)));
+            Assert.False(SnapshotFormat.HasValidChecksums(new MemoryStream(bytes)));
             bytes[place] ^= (byte)(flip | 1);
         }
     }
@@ -35,6 +36,28 @@ public sealed class SnapshotFormatTests
         var (_, bytes) = Written(rolls, 5, 2);
         for (var length = 0; length < bytes.Length; length++)
             Assert.Null(SnapshotFormat.Read(new MemoryStream(bytes, 0, length)));
+    }
+
+    [Theory]
+    [InlineData(SnapshotFormat.CheckedAtOnceBytes)]
+    [InlineData((2 * SnapshotFormat.CheckedAtOnceBytes) + 1)]
+    public void A_long_block_is_checked_in_pieces_and_zeros_are_no_block(int length)
+    {
+        using var file = new MemoryStream();
+        SnapshotFormat.WriteHeader(file, 5, 2);
+        SnapshotFormat.WriteBlock(file, [.. Enumerable.Range(0, length).Select(static at => (byte)(at % 251))]);
+        Assert.True(SnapshotFormat.HasValidChecksums(new MemoryStream(file.ToArray())));
+        file.Write(new byte[8]);
+        Assert.False(SnapshotFormat.HasValidChecksums(new MemoryStream(file.ToArray())));
+    }
+
+    [Fact]
+    public void A_length_beyond_the_file_takes_no_memory()
+    {
+        using var file = new MemoryStream([.. SnapshotFormat.Header(5, 2), 0, 0, 0, 8, 0, 0, 0, 0]);
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        Assert.Null(SnapshotFormat.Read(file));
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1024 * 1024);
     }
 
     [Property(MaxTest = 1000)]

@@ -239,6 +239,43 @@ public sealed class SnapshotStoreTests : IDisposable
         Assert.True(File.Exists(PathOf(10)));
     }
 
+    [Theory]
+    [InlineData(true, 10)]
+    [InlineData(false, 10)]
+    [InlineData(false, 11)]
+    public async Task One_that_is_gone_or_cut_between_blocks_is_noticed_and_replaced_once(bool isGone, long entry)
+    {
+        var snapshots = await Taken((10, State(1)));
+        snapshots.ShowNewest();
+        var damaged = snapshots.Latest!; // just taken
+        Assert.Null(damaged.FindDamage());
+        if (isGone)
+            File.Delete(damaged.Path);
+        else
+            await File.WriteAllBytesAsync(damaged.Path, SnapshotFormat.Header(10, 3));
+        Assert.NotNull(damaged.FindDamage());
+
+        using (snapshots.Gate.EnterScope())
+        {
+            snapshots.Replace(damaged, State(1), entry, 3);
+            AskAgain();
+        }
+        await snapshots.Idle;
+        AskAgain();
+        snapshots.ShowNewest();
+        AskAgain();
+
+        Assert.Null(snapshots.Latest!.FindDamage()); // as above
+        Assert.Equal(entry, Open().LoadNewest()?.Entry);
+
+        void AskAgain()
+        {
+            var writing = snapshots.Idle;
+            snapshots.Replace(damaged, State(2), 20, 3);
+            Assert.Same(writing, snapshots.Idle);
+        }
+    }
+
     private static SheetStore State(int seed)
     {
         var store = new SheetStore();
