@@ -8,13 +8,18 @@ namespace AdvoCache.Log;
 /// This node's term and whom it voted for in it (Raft, figure 2). One change at a time, which Raft sees to. A change shows at once, so that the term before is over
 /// even if the disk hangs. Invariant: when it completes it is on the medium, or its failure has been told (docs/adr/0092).
 /// </summary>
-/// <remarks>file = voted:1 member term:8, little-endian. It is written in place, which a full volume allows, and within one sector.</remarks>
+/// <remarks>
+/// file = form:1 member term:8 crc:4, little-endian; a member of zeros is no vote. It is written in place, which a full volume allows, and within one sector.
+/// Earlier builds write no checksum, and as the form whether they have voted, 0 or 1.
+/// </remarks>
 internal sealed class TermFile : IDisposable
 {
     internal const string FileName = "state";
+    private const byte CheckedForm = 0xC6;
     private const int VoteAt = 1;
     private static readonly int TermAt = VoteAt + ClusterMemberId.Size;
-    private static readonly int Bytes = TermAt + sizeof(long);
+    private static readonly int ChecksumAt = TermAt + sizeof(long);
+    private static readonly int Bytes = ChecksumAt + sizeof(uint);
 
     private readonly SafeFileHandle _file;
     private readonly Action<Exception> _failed;
@@ -23,13 +28,27 @@ internal sealed class TermFile : IDisposable
     /// <summary>Opens the file, or makes an empty one.</summary>
     /// <param name="directory">Of the log.</param>
     /// <param name="failed">Called when the medium refuses a change, before that throws: no entry may be taken any more.</param>
+    /// <exception cref="DamagedLogException">Its checksum is wrong. The other nodes would take over whatever term it tells.</exception>
     internal TermFile(string directory, Action<Exception> failed)
     {
         _failed = failed;
         _file = File.OpenHandle(Path.Combine(directory, FileName), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.Read, FileOptions.WriteThrough);
         Span<byte> content = stackalloc byte[Bytes];
-        if (RandomAccess.Read(_file, content, fileOffset: 0) == Bytes)
-            _state = new(BinaryPrimitives.ReadInt64LittleEndian(content[TermAt..]), content[0] == 0 ? null : new(content[VoteAt..]));
+        content.Clear();
+        var length = RandomAccess.Read(_file, content, fileOffset: 0);
+        if (content[0] > 1 && BinaryPrimitives.ReadUInt32LittleEndian(content[ChecksumAt..]) != Crc32C.Of(content[..ChecksumAt]))
+        {
+            _file.Dispose();
+            throw DamagedLogException.Directory(directory, "its file of the term and the vote has a wrong checksum");
+        }
+        if (length == ChecksumAt)
+        {
+            // Of a write that also lengthens the file, a crash might leave all but the checksum.
+            RandomAccess.Write(_file, content[ChecksumAt..], ChecksumAt);
+        }
+        var hasVoted = content[0] != 0 && content[VoteAt..TermAt].ContainsAnyExcept((byte)0);
+        if (length >= ChecksumAt)
+            _state = new(BinaryPrimitives.ReadInt64LittleEndian(content[TermAt..]), hasVoted ? new(content[VoteAt..]) : null);
     }
 
     internal long Term => _state.Term;
@@ -54,9 +73,10 @@ internal sealed class TermFile : IDisposable
     private async Task ChangeAsync(State state)
     {
         var content = new byte[Bytes];
-        content[0] = (byte)(state.Vote is null ? 0 : 1);
+        content[0] = CheckedForm;
         state.Vote?.Format(content.AsSpan(VoteAt));
         BinaryPrimitives.WriteInt64LittleEndian(content.AsSpan(TermAt), state.Term);
+        BinaryPrimitives.WriteUInt32LittleEndian(content.AsSpan(ChecksumAt), Crc32C.Of(content.AsSpan(..ChecksumAt)));
         _state = state;
         try
         {
