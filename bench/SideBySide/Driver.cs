@@ -31,6 +31,7 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
         new("set", 64, 1, 1024) { Objects = true }, new("set", 64, 32, 1024) { Objects = true },
     ];
 
+    private static readonly RequestWork DeepSets = new("set", 64, 1000, 100);
     private static readonly FanOutWork PacedFanOut = new(100, 1, WritesPerSecond: 50);
     private static readonly FanOutWork[] FanOuts = [new(100, 1), new(100, 32), PacedFanOut];
 
@@ -85,6 +86,11 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
                 comparison.HalfLoad(Requests[0]);
             if (works.Contains("crowded"))
                 comparison.Crowded(new("get", 3, 1, 100) { Keys = 300 }, perSecond: 1_000, Requests[1]);
+            if (works.Contains("deep"))
+            {
+                comparison.Requests([DeepSets]);
+                comparison.Crowded(new("set", 3, 1, 100) { Keys = 300 }, perSecond: 100, DeepSets);
+            }
             if (works.Contains("busy"))
                 comparison.BusyMachine(new("set", 1, 1, 100), Scratch);
             if (works.Contains("fanout"))

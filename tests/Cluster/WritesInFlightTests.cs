@@ -45,6 +45,32 @@ public sealed class WritesInFlightTests(ITestOutputHelper output) : ClusterTest(
         await Task.WhenAll(sending, Succeed(filler, 2), Succeed(large, 3), Succeed(small, 10));
     }
 
+    [Fact]
+    public async Task Beside_many_pipelines_a_connection_has_its_share_on_the_way_and_the_rest_follows()
+    {
+        var follower = await Cluster.WaitForFollower();
+        List<RawWebSocket> clients = [];
+        try
+        {
+            while (clients.Count < 32)
+                clients.Add(await RawWebSocket.Open(follower, $"{Sheet}-{clients.Count}", Password));
+            var others = PauseAllBut(follower);
+            await Task.WhenAll(clients.Skip(1).Select(static client => client.SendTogether(Sets(20, 1))));
+            await UntilPending(follower, 31 * 20);
+
+            await clients[0].SendTogether(Sets(1000, 1));
+            await UntilPending(follower, (31 * 20) + 513);
+            others.ForEach(static node => node.Resume());
+
+            await Task.WhenAll(clients.Select(static (client, place) => Succeed(client, place == 0 ? 1000 : 20)));
+        }
+        finally
+        {
+            foreach (var client in clients)
+                await client.DisposeAsync();
+        }
+    }
+
     private static string[] Sets(int count, int valueBytes)
         => [.. Enumerable.Repeat($$"""{"action":"set","key":"k","value":"{{new string('v', valueBytes)}}"}""", count)];
 

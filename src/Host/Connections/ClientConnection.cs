@@ -14,8 +14,7 @@ namespace AdvoCache.Host.Connections;
 /// </summary>
 internal sealed class ClientConnection
 {
-    /// <summary>Writes of one connection on their way at once; a client that sends more is read from more slowly.</summary>
-    private const int MaxWritesInFlight = 1024;
+    /// <summary>Of one connection's writes on their way at once; a client that sends more is read from more slowly.</summary>
     private const long MaxBytesInFlight = 4 * 1024 * 1024;
     private const int MaxSpareGets = 16;
 
@@ -39,7 +38,7 @@ internal sealed class ClientConnection
     private readonly MessageReader _reader;
     private readonly Outbox _outbox;
     private readonly Request _request = new();
-    private readonly InFlight _writes = new();
+    private readonly InFlight _writes;
     private readonly Stack<PendingReply> _replies = new();
 
     /// <summary>Under the lock of <see cref="_replies"/>.</summary>
@@ -62,6 +61,7 @@ internal sealed class ClientConnection
         _services = services;
         _reader = reader;
         _outbox = outbox;
+        _writes = new(services.WriteShare);
         KeepAlive = keepAlive;
         _abort = abort;
     }
@@ -216,7 +216,7 @@ internal sealed class ClientConnection
             return RefuseWriteAsync();
         // While the client waits here, a large message keeps its room in the limit for all clients.
         var bytes = Interlocked.Read(ref _bytesInFlight);
-        return bytes > MaxBytesInFlight || (bytes > MessageLimit.LittleBytes && Node.IsCongested) ? WritesDoneAsync() : _writes.AtMostAsync(MaxWritesInFlight);
+        return bytes > MaxBytesInFlight || (bytes > MessageLimit.LittleBytes && Node.IsCongested) ? WritesDoneAsync() : _writes.WithinShareAsync();
     }
 
     /// <summary>Asks for a lock and waits for it as long as the request says. What the client asks for behind it waits too.</summary>

@@ -38,6 +38,8 @@ internal sealed class ConnectionServices
 
     internal OutboxLimits OutboxLimits { get; }
 
+    internal WriteShare WriteShare { get; } = new();
+
     /// <summary>Needs no disposal: it has no timer, and nobody waits once the connections are gone.</summary>
     internal MessageLimit LargeMessages { get; }
 

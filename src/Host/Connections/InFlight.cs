@@ -1,7 +1,7 @@
 namespace AdvoCache.Host.Connections;
 
 /// <summary>Counts a connection's writes that wait for the log, and lets its reading loop wait until there are few enough.</summary>
-internal sealed class InFlight
+internal sealed class InFlight(WriteShare share)
 {
     private readonly Lock _gate = new();
     private TaskCompletionSource? _waiter;
@@ -10,18 +10,28 @@ internal sealed class InFlight
 
     internal bool IsEmpty => Volatile.Read(ref _count) == 0;
 
-    internal void Enter() => Interlocked.Increment(ref _count);
+    internal void Enter()
+    {
+        if (Interlocked.Increment(ref _count) == WriteShare.MinWrites + 1)
+            share.Join();
+    }
 
     internal void Exit()
     {
         TaskCompletionSource? reached = null;
         lock (_gate)
         {
-            if (Interlocked.Decrement(ref _count) <= _threshold)
+            var left = Interlocked.Decrement(ref _count);
+            if (left == WriteShare.MinWrites)
+                share.Leave();
+            if (left <= _threshold)
                 (reached, _waiter) = (_waiter, null);
         }
         reached?.SetResult();
     }
+
+    /// <summary><see cref="AtMostAsync"/> with the connection's share as it is now.</summary>
+    internal ValueTask WithinShareAsync() => AtMostAsync(share.Writes);
 
     /// <summary>Completes when at most so many are on their way. One caller at a time.</summary>
     internal ValueTask AtMostAsync(int threshold)

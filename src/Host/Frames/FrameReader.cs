@@ -101,7 +101,13 @@ internal sealed class FrameReader : IDisposable
     private bool IsLarge => _state is State.InFrame or State.BetweenFrames && !_isDropped && _parts.WrittenCount + _left > MessageLimit.LittleBytes;
 
     /// <summary>Completes at once when a message is at hand.</summary>
-    internal ValueTask<Received> ReceiveAsync() => Advance() is { } received ? new(received) : ReadOnAsync();
+    internal ValueTask<Received> ReceiveAsync()
+    {
+        if (Advance() is not { } received)
+            return ReadOnAsync();
+        _keepAlive.Heard(); // however long ago it came: a pong would wait behind it
+        return new(received);
+    }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))] // once for each message of a client that waits for the answer
     private async ValueTask<Received> ReadOnAsync()

@@ -21,12 +21,17 @@ internal sealed class Proposer(
     internal const int MaxEntryBytes = 64 * 1024;
     private const int FirstBytes = MaxEntryBytes + 4096;
 
+    /// <summary>The followers' bytes for each of this node's while both wait: there are two of them.</summary>
+    private const int FollowersWeight = 2;
+
     private readonly ConcurrentQueue<ReceivedParcel> _received = new();
     private readonly ArrayBufferWriter<byte> _touches = new();
 
     /// <summary>Of the latest entries, by the remainders of their indexes.</summary>
     private readonly long[] _appendedAt = new long[2 * MaxEntriesInFlight];
-    private bool _isOwnTurn;
+
+    /// <summary>What the followers' parcels may take before this node's next one; below zero they are ahead.</summary>
+    private int _owedBytes;
     private static readonly Unawaited Nobody = new();
 
     /// <summary>Takes a parcel that came over a node link; <see cref="Wake"/> is to follow.</summary>
@@ -158,15 +163,16 @@ internal sealed class Proposer(
 
     /// <summary>
     /// Adds the next parcel. This node's and those of the others come in turn, also from entry to entry: either can fill one entry after the other, and the clients of the
-    /// others would wait for ever.
+    /// others would wait for ever. Turns go by bytes, up to a full parcel's, since this node's parcels fill while they wait and a follower's stay small (docs/adr/0096).
     /// </summary>
     private bool TryAddNext(ArrayBufferWriter<byte> entry, ref int commands, ref bool isForOthers)
     {
-        _isOwnTurn = !_isOwnTurn;
-        if (_isOwnTurn && TryAddOwn(entry, ref commands))
+        var isOwnTurn = _owedBytes <= 0;
+        if (isOwnTurn && TryAddOwn(entry, ref commands))
             return true;
         if (!_received.TryDequeue(out var parcel))
-            return !_isOwnTurn && TryAddOwn(entry, ref commands);
+            return !isOwnTurn && TryAddOwn(entry, ref commands);
+        _owedBytes = Math.Max(_owedBytes, 0) - Math.Min(parcel.Length, Parcel.MaxBytes); // a turn that was not taken is not saved up
         parcel.MoveTo(entry);
         commands += parcel.Commands;
         return isForOthers = true;
@@ -176,6 +182,7 @@ internal sealed class Proposer(
     {
         if (submissions.TakeUnsent() is not { } parcel)
             return false;
+        _owedBytes = Math.Min(_owedBytes, 0) + (FollowersWeight * Math.Min(parcel.Bytes, Parcel.MaxBytes));
         parcel.WriteTo(entry);
         commands += parcel.Count;
         return true;

@@ -36,6 +36,21 @@ public sealed class KeepAliveTests
         Assert.False(_client.WasCutOff.Task.IsCompleted);
     }
 
+    /// <summary>Its answer to a ping would wait behind them.</summary>
+    [Fact]
+    public async Task A_client_is_not_silent_while_its_messages_are_worked_off()
+    {
+        byte[] empty = [0x81, 0x80, 0, 0, 0, 0];
+        var limit = new MessageLimit(1 << 20, TimeProvider.System);
+        using var reader = new FrameReader(Stream.Null, [.. empty, .. empty, .. empty], 1024, limit, new(), _client.Outbox, _keepAlive);
+        for (var message = 0; message < 3; message++)
+        {
+            Assert.Equal(Received.Message, await reader.ReceiveAsync());
+            Count(KeepAlive.Patience);
+        }
+        Assert.False(_client.WasCutOff.Task.IsCompleted);
+    }
+
     [Fact]
     public async Task A_client_that_takes_what_waits_is_there_however_slowly()
     {

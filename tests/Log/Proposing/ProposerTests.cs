@@ -53,33 +53,49 @@ public sealed class ProposerTests
     [InlineData(false)]
     public async Task What_this_node_and_what_the_others_submit_comes_in_turn(bool ownComesAlone)
     {
+        var entries = await FirstEntries(
+            [.. Enumerable.Repeat((!ownComesAlone, new byte[Proposer.MaxEntryBytes]), 3 * Proposer.MaxEntriesInFlight), (ownComesAlone, "the lone one".Utf8())]);
+
+        Assert.True(entries.Span.IndexOf("the lone one"u8) > 0);
+    }
+
+    [Fact]
+    public async Task Small_parcels_of_the_others_get_twice_the_bytes_of_a_full_one_of_this_node()
+    {
+        var (own, other) = ("own-value".PadRight(1024).Utf8(), "other-value".PadRight(1024).Utf8());
+
+        var entries = await FirstEntries([.. Enumerable.Repeat((true, own), 500), .. Enumerable.Repeat((false, other), 500)]);
+
+        var fromTheirTurn = entries.Span[entries.Span.IndexOf(other)..];
+        var theirTurn = fromTheirTurn[..fromTheirTurn.IndexOf(own)];
+        Assert.InRange(theirTurn.Length, 2 * Parcel.MaxBytes, (2 * Parcel.MaxBytes) + 2048);
+    }
+
+    /// <summary>What enters the log of sets that all wait, while nothing is committed. Each of the others' is a parcel.</summary>
+    private static async Task<ReadOnlyMemory<byte>> FirstEntries((bool IsOwn, byte[] Value)[] sets)
+    {
         await using var node = await OneOfThree.OpenAsync();
         await node.Raft.SetVotersAsync(node.Members.Table);
         var proposer = Propose(node, node.Submissions);
-
-        void Submit(bool own, byte[] value)
+        foreach (var (isOwn, value) in sets)
         {
-            var submissions = own ? node.Submissions : new(TimeProvider.System, TimeSpan.FromSeconds(5));
+            var submissions = isOwn ? node.Submissions : new(TimeProvider.System, TimeSpan.FromSeconds(5));
             Assert.True(submissions.TrySubmit(new Set("key".Utf8(), value, 1000), new(1), SessionId.None, new Unawaited()));
-            if (own)
-                return;
+            if (isOwn)
+                continue;
             var parcel = new ArrayBufferWriter<byte>();
             submissions.TakeUnsent()!.WriteTo(parcel);
             proposer.Receive(new(parcel.WrittenSpan, commands: 1));
         }
-
-        for (var i = 0; i < 3 * Proposer.MaxEntriesInFlight; i++)
-            Submit(!ownComesAlone, new byte[Proposer.MaxEntryBytes]);
-        Submit(ownComesAlone, "the lone one".Utf8());
         using var over = new CancellationTokenSource();
         var proposing = proposer.RunAsync(over.Token);
 
         Assert.Equal(Proposer.MaxEntriesInFlight, node.Log.LastEntryIndex);
         var entries = new ArrayBufferWriter<byte>();
         Assert.True(node.Log.TryWriteMessage(entries, RaftRequest.Append, 0, after: 0, int.MaxValue, completesMajority: false, out _, out _));
-        Assert.True(entries.WrittenSpan.IndexOf("the lone one"u8) > 0);
         await over.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => proposing);
+        return entries.WrittenMemory;
     }
 
     private static Proposer Propose(OneOfThree node, SubmissionQueue submissions)
