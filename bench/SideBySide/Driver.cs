@@ -31,7 +31,7 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
         new("set", 64, 1, 1024) { Objects = true }, new("set", 64, 32, 1024) { Objects = true },
     ];
 
-    private static readonly RequestWork DeepSets = new("set", 64, 1000, 100);
+    private static readonly RequestWork[] DeepPipelines = [new("set", 64, 1000, 100), new("set", 64, 256, 4096), new("get", 64, 256, 4096)];
     private static readonly FanOutWork PacedFanOut = new(100, 1, WritesPerSecond: 50);
     private static readonly FanOutWork[] FanOuts = [new(100, 1), new(100, 32), PacedFanOut];
 
@@ -88,8 +88,9 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
                 comparison.Crowded(new("get", 3, 1, 100) { Keys = 300 }, perSecond: 1_000, Requests[1]);
             if (works.Contains("deep"))
             {
-                comparison.Requests([DeepSets]);
-                comparison.Crowded(new("set", 3, 1, 100) { Keys = 300 }, perSecond: 100, DeepSets);
+                comparison.Requests(DeepPipelines);
+                foreach (var pipelines in DeepPipelines)
+                    comparison.Crowded(new("set", 3, 1, 100) { Keys = 300 }, perSecond: 100, pipelines);
             }
             if (works.Contains("busy"))
                 comparison.BusyMachine(new("set", 1, 1, 100), Scratch);

@@ -136,8 +136,8 @@ public sealed partial class CacheNode : IAsyncDisposable
     /// <summary>See <see cref="NodeOptions.MaxDataBytes"/>.</summary>
     public long MaxDataBytes => _options.MaxDataBytes;
 
-    /// <summary>Whether the commands that wait for the log take an eighth of <see cref="MaxDataBytes"/>: who has much under way is to wait for it.</summary>
-    public bool IsCongested => _submissions.PendingBytes >= MaxDataBytes / 8;
+    /// <summary>Whether the commands that wait for the log take 16 MiB, or an eighth of <see cref="MaxDataBytes"/>: who has much under way is to wait for it.</summary>
+    public bool IsCongested => _submissions.PendingBytes >= Math.Min(SubmissionQueue.CongestedBytes, MaxDataBytes / 8);
 
     /// <summary>Whether no majority has answered this node for <see cref="NodeOptions.Isolation"/>: then it takes nothing from clients.</summary>
     public bool IsCutOff => _majority.IsCutOff;

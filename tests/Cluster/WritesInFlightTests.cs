@@ -8,7 +8,7 @@ namespace AdvoCache.Tests.Cluster;
 public sealed class WritesInFlightTests(ITestOutputHelper output) : ClusterTest(output)
 {
     protected override ImmutableDictionary<string, string> Variables =>
-        NodeSettings.With(("ADVO_ISOLATION_MS", "60000"), ("ADVO_REQUEST_TIMEOUT_MS", "60000"), ("ADVO_MAX_DATA_BYTES", $"{64 << 20}"));
+        NodeSettings.With(("ADVO_ISOLATION_MS", "60000"), ("ADVO_REQUEST_TIMEOUT_MS", "60000"));
 
     [Fact]
     public async Task A_connection_has_four_scans_on_their_way_and_the_others_follow()
@@ -30,19 +30,21 @@ public sealed class WritesInFlightTests(ITestOutputHelper output) : ClusterTest(
     {
         var follower = await Cluster.WaitForFollower();
         await using var filler = await RawWebSocket.Open(follower, Sheet, Password);
+        await using var secondFiller = await RawWebSocket.Open(follower, Sheet + "-filler", Password);
         await using var large = await RawWebSocket.Open(follower, Sheet + "-large", Password);
         await using var small = await RawWebSocket.Open(follower, Sheet + "-small", Password);
         var others = PauseAllBut(follower);
         await filler.SendTogether(Sets(2, (4 << 20) - 1024));
-        await UntilPending(follower, 2);
+        await secondFiller.SendTogether(Sets(2, (4 << 20) - 1024));
+        await UntilPending(follower, 4);
 
         var sending = large.SendTogether(Sets(3, 70_000));
-        await UntilPending(follower, 2 + 1);
+        await UntilPending(follower, 4 + 1);
         await small.SendTogether(Sets(10, 100));
-        await UntilPending(follower, 2 + 1 + 10);
+        await UntilPending(follower, 4 + 1 + 10);
         others.ForEach(static node => node.Resume());
 
-        await Task.WhenAll(sending, Succeed(filler, 2), Succeed(large, 3), Succeed(small, 10));
+        await Task.WhenAll(sending, Succeed(filler, 2), Succeed(secondFiller, 2), Succeed(large, 3), Succeed(small, 10));
     }
 
     [Fact]
@@ -69,6 +71,23 @@ public sealed class WritesInFlightTests(ITestOutputHelper output) : ClusterTest(
             foreach (var client in clients)
                 await client.DisposeAsync();
         }
+    }
+
+    /// <summary>A run of gets is one command; the fifth set behind it takes the connection over its share of 1,024.</summary>
+    [Fact]
+    public async Task Gets_among_writes_count_for_the_share()
+    {
+        var follower = await Cluster.WaitForFollower();
+        await using var client = await RawWebSocket.Open(follower, Sheet, Password);
+        var others = PauseAllBut(follower);
+        await client.SendTogether(Sets(1000, 1));
+        await UntilPending(follower, 1000);
+
+        await client.SendTogether([.. Enumerable.Repeat("""{"action":"get","key":"k"}""", 20), .. Sets(10, 1)]);
+        await UntilPending(follower, 1000 + 1 + 5);
+        others.ForEach(static node => node.Resume());
+
+        await Succeed(client, 1030);
     }
 
     private static string[] Sets(int count, int valueBytes)

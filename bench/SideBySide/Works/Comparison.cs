@@ -65,12 +65,12 @@ internal sealed class Comparison(IReadOnlyList<Target> targets, Results results,
     internal void HalfLoad(RequestWork work)
         => Repeat($"{work.Name} at half load", work.Suits, target => work.MeasureSteady(target, meter, work.Measure(target, meter).PerSecond / 2));
 
-    /// <summary>What a few clients feel of others that write as much as they can.</summary>
-    internal void Crowded(RequestWork few, double perSecond, RequestWork writers)
+    /// <summary>What a few clients feel of others that ask as much as they can.</summary>
+    internal void Crowded(RequestWork few, double perSecond, RequestWork crowd)
     {
-        var name = $"{few.Name} at {perSecond}/s beside {writers.Name}";
-        Repeat(name, target => few.Suits(target) && writers.Suits(target),
-            target => writers.RunBeside(target, () => few.MeasureSteady(target, meter, perSecond)) with { Work = name });
+        var name = $"{few.Name} at {perSecond}/s beside {crowd.Name}";
+        Repeat(name, target => few.Suits(target) && crowd.Suits(target),
+            target => crowd.RunBeside(target, () => few.MeasureSteady(target, meter, perSecond)) with { Work = name });
     }
 
     internal void BusyMachine(RequestWork work, string scratch)

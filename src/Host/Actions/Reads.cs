@@ -12,6 +12,9 @@ namespace AdvoCache.Host.Actions;
 /// </summary>
 internal sealed class Reads(CacheNode node, SheetUses uses)
 {
+    /// <summary>After so many bytes of values the rest of a batch waits for a write: others have their turn, and the outbox can keep its buffer (docs/adr/0098).</summary>
+    private const int TurnBytes = 128 * 1024;
+
     /// <summary>Completes when the batch may be answered; false: no majority has confirmed it in time.</summary>
     internal ValueTask<bool> ConfirmAsync(ClientConnection connection, ReadBatch batch)
     {
@@ -38,6 +41,11 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
         for (var next = 0; next < batch.Count;)
         {
             // A client that asks faster than it reads waits here, not the applier.
+            if (batch.CopiedBytes >= TurnBytes)
+            {
+                await connection.Outbox.NextWriteAsync();
+                batch.CopiedBytes = 0;
+            }
             await connection.Outbox.HasRoomAsync();
             var work = new Work(this, connection, batch, next, now);
             (next, var isDue) = node.Read(work, static (store, work) => work.Reads.AnswerFrom(store, work));
@@ -101,7 +109,7 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
         _ = ahead.Read();
     }
 
-    /// <summary>Answers the next few in order, until something due must be ended first or the outbox is full; tells the first read left and which it was.</summary>
+    /// <summary>Answers the next few in order, until something due must be ended first, the turn is over or the outbox is full; tells the first read left and whether something is due.</summary>
     private (int Next, bool IsDue) AnswerFrom(SheetStore store, in Work work)
     {
         var (connection, batch) = (work.Connection, work.Batch);
@@ -115,7 +123,7 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
         var slots = FindSlots(store, sheet, batch, next, stackalloc int[Lookahead.MaxKeys]);
         if (!batch.IsTouched)
             node.Touch(sheet.Number, slots);
-        for (; next < work.Next + slots.Length && connection.Outbox.HasRoom; next++)
+        for (; next < work.Next + slots.Length && batch.CopiedBytes < TurnBytes && connection.Outbox.HasRoom; next++)
         {
             if (batch[next].Action == RequestAction.Dump)
             {
@@ -143,9 +151,12 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
         use.CountGet(found.IsMiss);
         var reply = found.ToReply(batch.Id(read), store.Index);
         if (reply.Value.Length > LongValue.SliceBytes)
+        {
             AnswerInParts(connection, reply, new(found.Content, sheet.Entries.Lend(store.Index)));
-        else
-            connection.Answer(reply);
+            return true;
+        }
+        connection.Answer(reply);
+        batch.CopiedBytes += reply.Value.Length;
         return true;
     }
 

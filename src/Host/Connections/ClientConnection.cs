@@ -286,14 +286,14 @@ internal sealed class ClientConnection
         _writes.Exit();
     }
 
-    internal void Finished(PendingGets gets)
+    internal void Finished(PendingGets gets, int count)
     {
         lock (_replies)
         {
             if (_spareGets.Count < MaxSpareGets)
                 _spareGets.Push(gets);
         }
-        _writes.Exit();
+        _writes.Exit(count);
     }
 
     private async ValueTask WriteBehindReadsAsync<TCommand>(TCommand command, RequestAction action, ReadOnlyMemory<byte> key)
@@ -303,7 +303,7 @@ internal sealed class ClientConnection
         await WriteAsync(command, action, key);
     }
 
-    /// <summary>Hands the reads that wait to the log, where they count as one write of the length of their replies, since those wait for no room. False: they still wait, and are to be flushed.</summary>
+    /// <summary>Hands the reads that wait to the log, where they count as writes of the length of their replies, since those wait for no room. False: they still wait, and are to be flushed.</summary>
     private bool TrySubmitGets()
     {
         if (!_reads.SuitsLog || Interlocked.Read(ref _bytesInFlight) > MaxBytesInFlight)
@@ -317,14 +317,14 @@ internal sealed class ClientConnection
             if (!_spareGets.TryPop(out gets))
                 gets = new(this);
         }
-        _writes.Enter();
+        _writes.Enter(_reads.Count);
         Interlocked.Add(ref _bytesInFlight, replyBytes);
         var command = _reads.ToCommand();
         gets.Swap(ref _reads);
         if (Node.TrySubmit(command, ProposedSession, gets))
             return true;
         gets.Swap(ref _reads);
-        Finished(gets);
+        Finished(gets, _reads.Count);
         return false;
     }
 

@@ -1,6 +1,6 @@
 namespace AdvoCache.Host.Connections;
 
-/// <summary>Counts a connection's writes that wait for the log, and lets its reading loop wait until there are few enough.</summary>
+/// <summary>Counts a connection's writes that wait for the log with the gets among them, and lets its reading loop wait until there are few enough.</summary>
 internal sealed class InFlight(WriteShare share)
 {
     private readonly Lock _gate = new();
@@ -10,19 +10,20 @@ internal sealed class InFlight(WriteShare share)
 
     internal bool IsEmpty => Volatile.Read(ref _count) == 0;
 
-    internal void Enter()
+    internal void Enter(int requests = 1)
     {
-        if (Interlocked.Increment(ref _count) == WriteShare.MinWrites + 1)
+        var count = Interlocked.Add(ref _count, requests);
+        if (TakesPart(count) && !TakesPart(count - requests))
             share.Join();
     }
 
-    internal void Exit()
+    internal void Exit(int requests = 1)
     {
         TaskCompletionSource? reached = null;
         lock (_gate)
         {
-            var left = Interlocked.Decrement(ref _count);
-            if (left == WriteShare.MinWrites)
+            var left = Interlocked.Add(ref _count, -requests);
+            if (TakesPart(left + requests) && !TakesPart(left))
                 share.Leave();
             if (left <= _threshold)
                 (reached, _waiter) = (_waiter, null);
@@ -31,7 +32,7 @@ internal sealed class InFlight(WriteShare share)
     }
 
     /// <summary><see cref="AtMostAsync"/> with the connection's share as it is now.</summary>
-    internal ValueTask WithinShareAsync() => AtMostAsync(share.Writes);
+    internal ValueTask WithinShareAsync() => TakesPart(Volatile.Read(ref _count)) ? AtMostAsync(share.Writes) : ValueTask.CompletedTask;
 
     /// <summary>Completes when at most so many are on their way. One caller at a time.</summary>
     internal ValueTask AtMostAsync(int threshold)
@@ -47,4 +48,6 @@ internal sealed class InFlight(WriteShare share)
             return new(_waiter.Task);
         }
     }
+
+    private static bool TakesPart(int count) => count > WriteShare.MinWrites;
 }

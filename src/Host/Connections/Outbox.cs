@@ -56,6 +56,7 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
     private OutboxLimits.Backlog? _fillingBacklog;
     private OutboxLimits.Backlog? _leavingBacklog;
     private TaskCompletionSource? _roomWaiter;
+    private TaskCompletionSource? _writeWaiter;
     private long _pieces;
     private long _piecesBefore;
 
@@ -119,6 +120,16 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
             _roomWaiter ??= new(TaskCreationOptions.RunContinuationsAsynchronously);
             FlushUnderLock();
             return new(_roomWaiter.Task);
+        }
+    }
+
+    /// <summary>Flushes, and completes when the stream has taken one more batch, however much is queued behind that; or when nothing more will be sent.</summary>
+    internal Task NextWriteAsync()
+    {
+        lock (_gate)
+        {
+            FlushUnderLock();
+            return !_writing || _closing || _dead ? Task.CompletedTask : (_writeWaiter ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
         }
     }
 
@@ -317,8 +328,8 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
         _fillingBacklog?.End();
         _leavingBacklog?.End();
         _fillingBacklog = _leavingBacklog = null;
-        _roomWaiter?.TrySetResult();
-        _roomWaiter = null;
+        Wake(ref _writeWaiter);
+        Wake(ref _roomWaiter);
     }
 
     /// <summary>Writes what waits, on the calling thread as long as the socket takes it. Called by its writers, after a flush, or by who has begun it.</summary>
@@ -355,10 +366,15 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
             _filling = batch;
         else
             _spare = batch;
-        if (_waitingBytes > LowMarkBytes)
-            return;
-        _roomWaiter?.TrySetResult();
-        _roomWaiter = null;
+        Wake(ref _writeWaiter);
+        if (_waitingBytes <= LowMarkBytes)
+            Wake(ref _roomWaiter);
+    }
+
+    private static void Wake(ref TaskCompletionSource? waiter)
+    {
+        waiter?.TrySetResult();
+        waiter = null;
     }
 
     private Batch? TakeBatch(Batch? written)

@@ -74,7 +74,8 @@ internal sealed class PendingGets(ClientConnection connection) : Submission
 
     private void Return()
     {
+        var count = _gets.Count;
         _gets.Clear();
-        connection.Finished(this);
+        connection.Finished(this, count);
     }
 }

@@ -38,6 +38,9 @@ internal sealed class ReadBatch
     /// <summary>Whether the uses of its keys are noted already.</summary>
     internal bool IsTouched { get; set; }
 
+    /// <summary>Of the values that were copied into its replies since it last waited for a write.</summary>
+    internal int CopiedBytes { get; set; }
+
     internal QueuedRead this[int index] => _items[index];
 
     internal void Add(RequestAction action, Request request)
@@ -72,6 +75,7 @@ internal sealed class ReadBatch
         else
             _texts.ResetWrittenCount();
         _items.Clear();
+        CopiedBytes = 0;
         NeedsConfirmation = IsTouched = _hasDump = _hasStale = false;
     }
 

@@ -12,8 +12,14 @@ internal sealed class ReadGroup(int expected = 0) : IValueTaskSource<bool>
     /// <summary>So many small answers take about a millisecond; with more the loop is to have help.</summary>
     private const int MaxOnLoops = 128;
 
+    /// <summary>More than so many, with what waits in the pool already, are a crowd.</summary>
+    private const int MaxInPool = 128;
+
     /// <summary>The tokens by which it is awaited. It is never used again, so they need not tell its uses apart.</summary>
     private const short ShortRead = 0, LongRead = 1;
+
+    /// <summary>A crowd of reads waits in a line of its own: in the pool's, Raft's heartbeats would stand behind all of them (docs/adr/0098).</summary>
+    private static readonly TaskScheduler Line = new ConcurrentExclusiveSchedulerPair(TaskScheduler.Default, Environment.ProcessorCount, maxItemsPerTask: 8).ConcurrentScheduler;
 
     private readonly List<(EventLoop? Loop, Action<object?> GoOn, object? State)> _waiting = new(expected);
     private volatile bool _isAnswered;
@@ -35,8 +41,9 @@ internal sealed class ReadGroup(int expected = 0) : IValueTaskSource<bool>
             _hasPassed = passed;
             _isAnswered = true;
         }
+        var isCrowd = _waiting.Count + ThreadPool.PendingWorkItemCount > MaxInPool;
         foreach (var (loop, goOn, state) in _waiting)
-            Wake(loop, goOn, state);
+            Wake(loop, goOn, state, isCrowd);
     }
 
     ValueTaskSourceStatus IValueTaskSource<bool>.GetStatus(short token) => _isAnswered ? ValueTaskSourceStatus.Succeeded : ValueTaskSourceStatus.Pending;
@@ -54,13 +61,15 @@ internal sealed class ReadGroup(int expected = 0) : IValueTaskSource<bool>
                 return;
             }
         }
-        Wake(loop, continuation, state);
+        Wake(loop, continuation, state, isCrowd: false);
     }
 
-    private static void Wake(EventLoop? loop, Action<object?> goOn, object? state)
+    private static void Wake(EventLoop? loop, Action<object?> goOn, object? state, bool isCrowd)
     {
-        if (loop == EventLoop.Current)
+        if (loop is not null && loop == EventLoop.Current)
             EventLoop.Later(goOn, state!);
+        else if (isCrowd)
+            _ = Task.Factory.StartNew(goOn, state, CancellationToken.None, TaskCreationOptions.HideScheduler, Line);
         else
             ThreadPool.UnsafeQueueUserWorkItem(goOn, state, preferLocal: false);
     }

@@ -12,6 +12,9 @@ internal sealed class SubmissionQueue
     internal const int MaxPending = 256 * 1024;
     internal const long MaxPendingBytes = 256L * 1024 * 1024;
 
+    /// <summary>Four times the <see cref="SendWindow"/>: more makes nobody faster, and every write waits behind it (docs/adr/0098).</summary>
+    internal const long CongestedBytes = 16 * 1024 * 1024;
+
     /// <summary>More than this is copied by another thread than the socket's, which copies as much for many small commands.</summary>
     internal const int MaxBytesHere = Parcel.MaxBytes;
 

@@ -87,6 +87,26 @@ public sealed class LongValueTests(OneNode one)
         Assert.InRange(await AllocatedBytes() - before, 0, (Reads - 1) * MoreThanSocketsTake);
     }
 
+    /// <summary>These are copied, but a few at a time into the same buffer.</summary>
+    [Fact]
+    public async Task A_pipeline_of_values_that_are_not_quite_long_takes_less_memory_than_its_replies()
+    {
+        const int Gets = 1_000, Length = 50_000;
+        await using var client = await RawWebSocket.Open(one.Node, _sheet, Fresh.Password);
+        await client.SendText($$"""{"action":"set","key":"k","value":"{{new string('v', Length)}}"}""");
+        await client.Receive();
+
+        var before = await AllocatedBytes();
+        await client.SendTogether(Enumerable.Range(0, Gets).Select(static id => $$"""{"action":"get","key":"k","id":{{id}}}"""));
+        for (var id = 0L; id < Gets; id++)
+        {
+            var reply = (await client.Receive()).Json();
+            Assert.Equal((id, Length), (reply.Number("id"), reply.Text("value")?.Length));
+        }
+
+        Assert.InRange(await AllocatedBytes() - before, 0, Gets * Length);
+    }
+
     private async Task<long> AllocatedBytes()
     {
         using var http = new HttpClient();

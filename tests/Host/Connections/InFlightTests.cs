@@ -35,6 +35,22 @@ public sealed class InFlightTests
         Assert.Equal(share + 1, WritesUntilItWaits());
     }
 
+    [Fact]
+    public void Runs_of_gets_take_part_once_and_until_they_are_answered()
+    {
+        var others = Connections(63, 1);
+        int[] runs = [100, 3];
+        foreach (var gets in runs)
+            Array.ForEach(others, other => other.Enter(gets));
+        Assert.Equal(16_384 / 63, _share.Writes);
+
+        foreach (var gets in runs)
+            Array.ForEach(others, other => other.Exit(gets));
+        Connections(32, 17);
+
+        Assert.Equal(16_384 / 32, _share.Writes);
+    }
+
     /// <summary>The worst order: each takes its share before the next makes that smaller, and nothing is answered. The limit is that of docs/protocol.md.</summary>
     [Fact]
     public void Ten_thousand_pipelines_do_not_fill_the_queue()

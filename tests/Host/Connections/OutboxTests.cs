@@ -67,6 +67,45 @@ public sealed class OutboxTests
         Assert.Equal(["x"], other.Writes);
     }
 
+    /// <summary>Or a subscriber of a busy sheet would never have the rest of its replies.</summary>
+    [Fact]
+    public async Task The_wait_for_a_write_ends_with_it_however_much_is_behind()
+    {
+        using var stream = new BusyStream();
+        var outbox = new Outbox(stream, new OutboxWriters(), new(long.MaxValue), static () => { });
+        var written = Task.CompletedTask;
+        List<bool> wasOver = [];
+        stream.Meanwhile.Enqueue(() =>
+        {
+            written = outbox.NextWriteAsync();
+            outbox.Deferred(new Parted(parts: 1, length: 1), bytes: 10_000_000);
+            wasOver.Add(written.IsCompleted);
+            outbox.Finish();
+        });
+        stream.Meanwhile.Enqueue(() => wasOver.Add(written.IsCompleted));
+
+        outbox.Text("a"u8);
+        outbox.Flush();
+        await outbox.Ended;
+
+        Assert.Equal([false, true], wasOver);
+    }
+
+    [Fact]
+    public void Nobody_waits_for_a_write_that_will_not_come()
+    {
+        Assert.True(_outbox.NextWriteAsync().IsCompleted);
+        _outbox.Text("a"u8);
+        Assert.True(_outbox.TryBeginHere());
+        var written = _outbox.NextWriteAsync();
+        Assert.False(written.IsCompleted);
+
+        _outbox.Abandon();
+
+        Assert.True(written.IsCompleted);
+        Assert.True(_outbox.NextWriteAsync().IsCompleted);
+    }
+
     [Fact]
     public void What_a_client_asked_for_does_not_count_against_the_broadcasts_behind_it()
     {

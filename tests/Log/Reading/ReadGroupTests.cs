@@ -30,4 +30,21 @@ public sealed class ReadGroupTests
 
         await wentOn.Task.WaitAsync(Eventually.DefaultTimeout);
     }
+
+    /// <summary>Each read takes a millisecond until the heartbeat has run.</summary>
+    [Fact]
+    public async Task A_heartbeat_does_not_wait_for_a_whole_crowd()
+    {
+        const int Crowd = 20_000;
+        var group = new ReadGroup();
+        var heartbeat = new TaskCompletionSource();
+        var reads = Enumerable.Range(0, Crowd).Select(_ => GoesFirstAsync()).ToArray();
+
+        group.Answer(passed: true);
+        ThreadPool.QueueUserWorkItem(_ => heartbeat.SetResult());
+
+        Assert.InRange((await Task.WhenAll(reads)).Count(static wentFirst => wentFirst), 0, Crowd / 2);
+
+        async Task<bool> GoesFirstAsync() => await group.JoinAsync(isShort: false) && !SpinWait.SpinUntil(() => heartbeat.Task.IsCompleted, 1);
+    }
 }
