@@ -8,6 +8,8 @@ namespace AdvoCache.Tests.Support;
 /// Finds loopback ports that stay free while a node is down.
 /// They lie below the range from which the kernel takes the local ports of outgoing connections: a killed node's port
 /// must not be taken by a client, nor by a peer that retries so often that it finally connects to itself.
+/// A process reserves a port until it ends by binding the UDP port of that number, as the JavaScript tests do too:
+/// to the tests that run beside it, the port of a node that is down looks free.
 /// </summary>
 public static class FreePorts
 {
@@ -17,7 +19,9 @@ public static class FreePorts
 
     private static readonly Lock Gate = new();
     private static readonly int End = EphemeralStart();
-    // A random start keeps test runs that share the machine apart.
+    // Kept from the garbage collector, which would close them.
+    private static readonly List<UdpClient> Reservations = [];
+    // A random start spares the walk over what others have reserved.
     private static int _next = Random.Shared.Next(LowestPort, End);
 
     public static int Take()
@@ -27,7 +31,7 @@ public static class FreePorts
             for (var tried = LowestPort; tried < End; tried++)
             {
                 _next = _next + 1 >= End ? LowestPort : _next + 1;
-                if (IsFree(_next))
+                if (TryReserve(_next))
                     return _next;
             }
         }
@@ -35,12 +39,17 @@ public static class FreePorts
         throw new InvalidOperationException($"No free loopback port between {LowestPort} and {End}.");
     }
 
-    private static bool IsFree(int port)
+    /// <summary>False: somebody listens there or has reserved it.</summary>
+    public static bool TryReserve(int port)
     {
-        using var probe = new TcpListener(IPAddress.Loopback, port);
+        var address = new IPEndPoint(IPAddress.Loopback, port);
         try
         {
-            probe.Start();
+            // It does not listen, which would keep the port's owner out.
+            using var probe = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+            probe.Bind(address);
+            lock (Gate)
+                Reservations.Add(new(address));
             return true;
         }
         catch (SocketException)

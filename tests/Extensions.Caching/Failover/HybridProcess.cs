@@ -1,4 +1,5 @@
 using AdvoCache.Client;
+using AdvoCache.Tests.Support;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.DependencyInjection;
@@ -37,7 +38,7 @@ public sealed class HybridProcess : IAsyncDisposable
         services.AddAdvoCacheDistributedCache(new() { Client = client });
         services.AddHybridCache();
         var process = new HybridProcess(services.BuildServiceProvider(), complaints);
-        await process.Client.WaitUntilLoadedAsync();
+        await process.Client.WaitUntilLoadedAsync().WaitAsync(NodeProcess.ReadyTimeout);
         return process;
     }
 

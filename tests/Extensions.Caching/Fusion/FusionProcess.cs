@@ -1,5 +1,6 @@
 using AdvoCache.Client;
 using AdvoCache.Extensions.FusionCache;
+using AdvoCache.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using ZiggyCreatures.Caching.Fusion;
 using ZiggyCreatures.Caching.Fusion.Locking.Distributed;
@@ -51,7 +52,7 @@ public sealed class FusionProcess : IAsyncDisposable
                 return watch?.Invoke(locker) ?? locker;
             });
         var process = new FusionProcess(services.BuildServiceProvider(), name);
-        await process.Client.WaitUntilLoadedAsync();
+        await process.Client.WaitUntilLoadedAsync().WaitAsync(NodeProcess.ReadyTimeout);
         return process;
     }
 

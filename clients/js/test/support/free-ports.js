@@ -1,3 +1,4 @@
+import { createSocket } from 'node:dgram';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 
@@ -6,7 +7,7 @@ const USUAL_EPHEMERAL_START = 32_768;
 const EPHEMERAL_RANGE_FILE = '/proc/sys/net/ipv4/ip_local_port_range';
 
 const end = ephemeralStart();
-// A random start keeps test runs that share the machine apart.
+// A random start spares the walk over what others have reserved.
 let next = LOWEST_PORT + Math.floor(Math.random() * (end - LOWEST_PORT));
 
 /**
@@ -17,10 +18,19 @@ export async function freePort() {
     for (let tried = LOWEST_PORT; tried < end; tried++) {
         next = next + 1 >= end ? LOWEST_PORT : next + 1;
         const port = next;
-        if (await isFree(port))
+        if (await reserve(port) && await isFree(port))
             return port;
     }
     throw new Error(`No free loopback port between ${LOWEST_PORT} and ${end}.`);
+}
+
+/** Until this process ends, by the UDP port of that number: as tests/Support/FreePorts.cs does, whose tests may run beside these. */
+function reserve(port) {
+    return new Promise((resolve, reject) => {
+        const reservation = createSocket('udp4').unref();
+        reservation.once('error', (failure) => reservation.close(() => (failure.code === 'EADDRINUSE' ? resolve(false) : reject(failure))));
+        reservation.bind(port, '127.0.0.1', () => resolve(true));
+    });
 }
 
 function isFree(port) {
