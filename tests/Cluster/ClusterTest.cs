@@ -31,6 +31,14 @@ public abstract class ClusterTest(ITestOutputHelper output) : IAsyncLifetime
         await _cluster.DisposeAsync();
     }
 
+    /// <summary>Replaces the cluster by a new one, for a test that needs other <see cref="Variables"/> than the rest of its class.</summary>
+    protected async Task StartOver(ImmutableDictionary<string, string> variables)
+    {
+        await Cluster.DisposeAsync();
+        _cluster = null;
+        _cluster = await TestCluster.Start(3, variables);
+    }
+
     protected Task<TestClient> Open(NodeProcess node) => TestClient.Open(node, Sheet, Password);
 
     /// <summary>Sends SIGTERM, and waits until the node says that it stops.</summary>

@@ -25,17 +25,20 @@ public sealed class WritesInFlightTests(ITestOutputHelper output) : ClusterTest(
         await Succeed(client, scans.Length);
     }
 
-    [Fact]
-    public async Task At_a_congested_node_large_writes_go_one_by_one_and_small_ones_as_ever()
+    [Theory]
+    [InlineData(1 << 30, 16 << 20)]
+    [InlineData(64 << 20, 8 << 20)]
+    public async Task At_a_congested_node_large_writes_go_one_by_one_and_small_ones_as_ever(int maxDataBytes, int congestedBytes)
     {
+        await StartOver(Variables.Add("ADVO_MAX_DATA_BYTES", $"{maxDataBytes}"));
         var follower = await Cluster.WaitForFollower();
         await using var filler = await RawWebSocket.Open(follower, Sheet, Password);
         await using var secondFiller = await RawWebSocket.Open(follower, Sheet + "-filler", Password);
         await using var large = await RawWebSocket.Open(follower, Sheet + "-large", Password);
         await using var small = await RawWebSocket.Open(follower, Sheet + "-small", Password);
         var others = PauseAllBut(follower);
-        await filler.SendTogether(Sets(2, (4 << 20) - 1024));
-        await secondFiller.SendTogether(Sets(2, (4 << 20) - 1024));
+        await filler.SendTogether(Sets(2, (congestedBytes / 4) - 1024));
+        await secondFiller.SendTogether(Sets(2, (congestedBytes / 4) - 1024));
         await UntilPending(follower, 4);
 
         var sending = large.SendTogether(Sets(3, 70_000));
