@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using System.Text;
 using AdvoCache.Host.Connections;
@@ -76,7 +77,9 @@ internal static class NodeApp
         await beating;
         if (node.Broken.IsCompleted)
         {
-            app.Logger.Broken((await node.Broken).Message);
+            var cause = await node.Broken;
+            // A node that joins begins to listen for Raft long after its start. Other causes explain themselves.
+            app.Logger.Broken(cause is SocketException && OperatorErrors.Explain(cause, settings) is { } line ? line : cause.Message);
             return CommandLine.ExitCode.CannotRun;
         }
         await GracefulStop.RunAsync(app, services);

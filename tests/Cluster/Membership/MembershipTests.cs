@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Net;
+using System.Net.Sockets;
 using System.Text.Json;
 using AdvoCache.Tests.Support;
 using Xunit.Abstractions;
@@ -232,6 +233,23 @@ public sealed class MembershipTests(ITestOutputHelper output) : IAsyncLifetime
         await AssertEqual(first, second);
     }
 
+    /// <summary>It listens there only when it has been let in, long after its start.</summary>
+    [Fact]
+    public async Task A_newcomer_whose_Raft_port_is_taken_names_the_port()
+    {
+        var (n1, n2) = (Plan("n1"), Plan("n2"));
+        await Start(n1, n1).WaitUntilReady();
+        var second = Start(n2, n1, n2, Plan("n3"));
+        await UntilItWaits(second);
+        using var stranger = new TcpListener(IPAddress.Loopback, n2.RaftPort);
+        stranger.Start();
+
+        await Change(HttpMethod.Post, n2.Text);
+
+        Assert.Equal(1, await second.WaitForExit());
+        Assert.Contains($"ADVO_MEMBERS: Raft port {n2.RaftPort} is already in use", second.Output, StringComparison.Ordinal);
+    }
+
     /// <summary>The cluster is founded all the same, and does without the first as soon as the third leads.</summary>
     [Fact]
     public async Task A_wrong_Raft_port_in_the_settings_of_one_node_is_told_of()
@@ -331,11 +349,7 @@ public sealed class MembershipTests(ITestOutputHelper output) : IAsyncLifetime
     private async Task<NodeProcess> Join(Planned newcomer, NodeProcess writer, params Planned[] members)
     {
         var joining = Start(newcomer, members);
-        await Eventually.Until(
-            $"{newcomer.Name} waits to be let in",
-            async () => await joining.Status() is { WaitsFor: not null },
-            NodeProcess.ReadyTimeout,
-            () => joining.Output);
+        await UntilItWaits(joining);
         await Change(HttpMethod.Post, newcomer.Text);
         await Write(writer);
         await joining.WaitUntilReady();
@@ -346,6 +360,12 @@ public sealed class MembershipTests(ITestOutputHelper output) : IAsyncLifetime
             () => joining.Output);
         return joining;
     }
+
+    private static Task UntilItWaits(NodeProcess newcomer) => Eventually.Until(
+        $"{newcomer.Name} waits to be let in",
+        async () => await newcomer.Status() is { WaitsFor: not null },
+        NodeProcess.ReadyTimeout,
+        () => newcomer.Output);
 
     private async Task<NodeProcess[]> StartThree(Planned n1, Planned n2, Planned n3)
     {
