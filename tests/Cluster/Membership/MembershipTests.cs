@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
+using AdvoCache.Tests.Cluster.Lab;
 using AdvoCache.Tests.Support;
 using Xunit.Abstractions;
 
@@ -233,8 +234,8 @@ public sealed class MembershipTests(ITestOutputHelper output) : IAsyncLifetime
         await AssertEqual(first, second);
     }
 
-    /// <summary>It listens there only when it has been let in, long after its start.</summary>
-    [Fact]
+    /// <summary>It binds the port at its start, but listens only when it has been let in: Linux lets another come between.</summary>
+    [LabFact]
     public async Task A_newcomer_whose_Raft_port_is_taken_names_the_port()
     {
         var (n1, n2) = (Plan("n1"), Plan("n2"));
