@@ -1,6 +1,7 @@
 using System.Net;
 using AdvoCache.Host.Sockets;
 using AdvoCache.Log;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace AdvoCache.Host;
 
@@ -22,13 +23,19 @@ internal static class LinkEndpoint
         using var socket = await context.WebSockets.AcceptWebSocketAsync(
             new WebSocketAcceptContext { KeepAliveInterval = CacheNode.LinkKeepAliveInterval, KeepAliveTimeout = CacheNode.LinkKeepAliveTimeout });
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, stopping);
-        await node.ServeLinkAsync(socket, proven: () => ConnectionLimit.Keep(context), ended.Token);
+        await node.ServeLinkAsync(socket, proven: () => TreatAsNode(context), ended.Token);
     }
 
     /// <summary>Everybody knows the secret that a cluster on one machine derives. But a web page is no node, and for such a cluster neither is another machine.</summary>
     internal static bool MayBeNode(HttpContext context, Settings settings)
         => context.Request.Headers.Origin.Count == 0
             && (IsOfThisMachine(context.Connection) || !settings.ClusterSecret.IsDerived || settings.SpansMachines);
+
+    private static void TreatAsNode(HttpContext context)
+    {
+        ConnectionLimit.Keep(context);
+        EventLoops.Prefer(context.Features.GetRequiredFeature<IDirectStream>().Stream);
+    }
 
     private static bool IsOfThisMachine(ConnectionInfo connection)
         => connection.RemoteIpAddress is { } remote && (IPAddress.IsLoopback(remote) || remote.Equals(connection.LocalIpAddress));

@@ -177,7 +177,9 @@ internal sealed class LinkSocket(WebSocket socket) : IDisposable
         try
         {
             socket.Blocking = true; // as a NetworkStream demands, where there are no loops; nothing blocks
-            return loops.StreamOf(socket);
+            var stream = loops.StreamOf(socket);
+            EventLoops.Prefer(stream);
+            return stream;
         }
         catch
         {

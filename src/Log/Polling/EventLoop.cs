@@ -25,6 +25,7 @@ internal sealed class EventLoop : IDisposable
     private readonly List<Action> _putOff = [];
     private volatile IWatcher?[] _byDescriptor = [];
     private volatile ITurnTaker[] _turnTakers = [];
+    private volatile IWatcher[] _preferred = [];
     private volatile bool _isDisposed;
     private long _busyTicks;
 
@@ -89,6 +90,16 @@ internal sealed class EventLoop : IDisposable
         }
     }
 
+    /// <summary>Within a long round the watcher is told that its socket is ready, whether it is or not; until it is forgotten.</summary>
+    internal void Prefer(int descriptor, IWatcher watcher)
+    {
+        lock (_gate)
+        {
+            if (_byDescriptor[descriptor] == watcher)
+                _preferred = [.. _preferred, watcher];
+        }
+    }
+
     internal void Forget(int descriptor, IWatcher watcher)
     {
         lock (_gate)
@@ -97,6 +108,8 @@ internal sealed class EventLoop : IDisposable
                 _byDescriptor[descriptor] = null;
             if (watcher is ITurnTaker taker)
                 _turnTakers = [.. _turnTakers.Except([taker])];
+            if (_preferred.Contains(watcher))
+                _preferred = [.. _preferred.Except([watcher])];
         }
     }
 
@@ -144,6 +157,11 @@ internal sealed class EventLoop : IDisposable
 
     private TimeSpan GiveTurns(bool mayBeReady)
     {
+        if (mayBeReady)
+        {
+            foreach (var watcher in _preferred)
+                watcher.Ready(Readiness.Readable | Readiness.Writable);
+        }
         DoWhatWasLeft();
         foreach (var taker in _turnTakers)
             taker.TakeTurn(mayBeReady);

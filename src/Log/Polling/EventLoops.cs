@@ -31,6 +31,12 @@ public sealed class EventLoops : IDisposable
     /// </summary>
     public static bool TryPutOff(Action work) => EventLoop.Current?.TryPutOff(work) == true;
 
+    /// <summary>
+    /// A stream of <see cref="StreamOf"/> no longer waits behind all clients of its loop, but is tried within a long round too.
+    /// For node links, which carry the requests of a whole node; each try costs a system call (docs/adr/0099).
+    /// </summary>
+    public static void Prefer(Stream stream) => (stream as LoopStream)?.Prefer();
+
     /// <summary>The stream of a connected socket, which it closes in the end. One read and one write at a time, both asynchronous.</summary>
     /// <exception cref="IOException">The system watches no more sockets.</exception>
     public Stream StreamOf(Socket socket) => _forClients.Length == 0

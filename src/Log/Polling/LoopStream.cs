@@ -91,6 +91,9 @@ internal sealed class LoopStream : Stream, IWatcher
 
     internal void LetClose() => _handle.DangerousRelease();
 
+    /// <summary>See <see cref="EventLoops.Prefer"/>.</summary>
+    internal void Prefer() => _loop.Prefer(_descriptor, this);
+
     void IWatcher.Ready(Readiness readiness)
     {
         _readsAtOnce = 0;

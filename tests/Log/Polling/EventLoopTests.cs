@@ -137,6 +137,37 @@ public sealed class EventLoopTests : IDisposable
     }
 
     [LinuxFact]
+    public async Task A_preferred_stream_does_not_wait_behind_more_clients_than_a_round_has()
+    {
+        var (served, heardAt) = (0, -1);
+        Task[] all;
+        using (await HeldLoop.HoldAsync(_loops))
+        {
+            all = [.. Enumerable.Range(0, Epoll.MaxEvents + 50).Select(_ => ServeAsync(() => served++)), ServeAsync(() => heardAt = served, isPreferred: true)];
+        }
+        await Task.WhenAll(all);
+        Assert.InRange(heardAt, 0, Epoll.MaxEvents);
+    }
+
+    [LinuxFact]
+    public async Task A_preferred_watcher_is_told_nothing_once_it_is_forgotten()
+    {
+        var loop = _loops.ForRaft!; // there is one on Linux
+        var watcher = new Watcher();
+        using (await HeldLoop.HoldAsync(_loops))
+        {
+            var descriptor = loop.Watch(Connect().Near, Readiness.Readable, watcher);
+            loop.Prefer(descriptor, watcher);
+            loop.Forget(descriptor, watcher);
+            loop.Prefer(descriptor, watcher); // a link may close while it proves itself
+            for (var i = 0; i < Epoll.MaxEvents; i++)
+                _ = ServeAsync(static () => { });
+        }
+        await RowIsThroughAsync();
+        Assert.False(watcher.WasTold);
+    }
+
+    [LinuxFact]
     public async Task A_signal_that_is_always_raised_keeps_no_client_waiting()
     {
         var signal = new WorkSignal();
@@ -216,10 +247,13 @@ public sealed class EventLoopTests : IDisposable
     }
 
     /// <summary>Has the loop do something for a new client.</summary>
-    private Task ServeAsync(Action then)
+    private Task ServeAsync(Action then, bool isPreferred = false)
     {
         var (near, far) = Connect();
-        var served = _loops.StreamOf(near).AfterNextByte(then);
+        var stream = _loops.StreamOf(near);
+        if (isPreferred)
+            EventLoops.Prefer(stream);
+        var served = stream.AfterNextByte(then);
         far.Send([1]);
         return served.WaitAsync(Patience);
     }
@@ -237,6 +271,13 @@ public sealed class EventLoopTests : IDisposable
         var pair = ConnectedPair.Sockets();
         _opened.AddRange([pair.Near, pair.Far]);
         return pair;
+    }
+
+    private sealed class Watcher : IWatcher
+    {
+        internal bool WasTold { get; private set; }
+
+        public void Ready(Readiness readiness) => WasTold = true;
     }
 
     private sealed class Taker(Socket socket, Func<int> now) : ITurnTaker
