@@ -34,6 +34,7 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
     private static readonly RequestWork[] DeepPipelines = [new("set", 64, 1000, 100), new("set", 64, 256, 4096), new("get", 64, 256, 4096)];
     private static readonly FanOutWork PacedFanOut = new(100, 1, WritesPerSecond: 50);
     private static readonly FanOutWork[] FanOuts = [new(100, 1), new(100, 32), PacedFanOut];
+    private static readonly FanOutWork[] Bursts = [new(1000, 256), new(1000, 256) { ValueBytes = 1024 }, new(100, 256) { ValueBytes = 4096 }, new(100, 32) { ValueBytes = 16 * 1024 }];
 
     /// <summary>Works that start what they measure themselves.</summary>
     private static readonly string[] OwnSystems = ["alone", "fresh", "memory", "growth", "large", "dropped", "follow"];
@@ -96,6 +97,8 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
                 comparison.BusyMachine(new("set", 1, 1, 100), Scratch);
             if (works.Contains("fanout"))
                 comparison.FanOut(FanOuts.Where(work => IsWanted(work.Name)));
+            if (works.Contains("bursts"))
+                comparison.FanOut(Bursts.Where(work => IsWanted(work.Name)));
             if (works.Contains("interleaved"))
                 await comparison.InterleavedAsync(PacedFanOut);
             if (targets.OfType<AdvoCacheTarget>().FirstOrDefault(static target => target.Nodes > 1) is { } cluster)

@@ -18,6 +18,9 @@ public enum EventKind : byte
 
     /// <summary>A session waited for a lock as long as it wanted to, in vain.</summary>
     LockWaitExpired,
+
+    /// <summary>See <see cref="SlowWriters"/>.</summary>
+    WritersSlowed,
 }
 
 /// <summary>What is common to kinds of events.</summary>

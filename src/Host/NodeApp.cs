@@ -53,7 +53,8 @@ internal static class NodeApp
         var idle = new IdleIndex(settings.IndexInterval, TimeProvider.System);
         var writers = new OutboxWriters();
         using var deliveries = new Deliveries(ThreadTimer.Time("deliveries"), writers);
-        var broadcaster = new Broadcaster(replicas, idle, deliveries);
+        var backpressure = new Backpressure(TimeProvider.System);
+        var broadcaster = new Broadcaster(replicas, idle, deliveries, backpressure);
         var services = new ConnectionServices(settings, node, broadcaster, passwords, writers);
         using var meter = new NodeMeter(services, loops);
         using var metrics = new MetricsEndpoint(app.Services, meter, settings.Node);
@@ -69,6 +70,7 @@ internal static class NodeApp
         var beating = Task.WhenAll(
             supervisor.RunAsync(token => replicas.BeatAsync(node, Encoding.UTF8.GetBytes(settings.Node), token)),
             supervisor.RunAsync(token => idle.RunAsync(node, token)),
+            supervisor.RunAsync(token => backpressure.RunAsync(node, token)),
             supervisor.RunAsync(token => broadcaster.KeepAliveAsync(TimeProvider.System, token)),
             supervisor.RunAsync(token => services.Contents.RunAsync(node, token)));
 

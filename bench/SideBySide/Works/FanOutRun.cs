@@ -7,7 +7,6 @@ namespace AdvoCache.Bench.Works;
 internal sealed class FanOutRun(FanOutWork work, Target target) : IDisposable
 {
     private const int Keys = 1_000;
-    private const int ValueBytes = 100;
 
     private static readonly TimeSpan DrainLimit = TimeSpan.FromSeconds(10);
 
@@ -32,7 +31,7 @@ internal sealed class FanOutRun(FanOutWork work, Target target) : IDisposable
     internal Sample Measure(Meter meter, Pace? pace)
     {
         var hearers = new FanOutHearers(work.Subscribers);
-        var writer = new FanOutWriter(_writing, hearers, new(ValueBytes), Keys, work.Depth, pace);
+        var writer = new FanOutWriter(_writing, hearers, new(work.ValueBytes), Keys, work.Depth, pace);
         (_toWriter.To, _toHearers.To) = (writer, hearers);
         var writes = Task.Factory.StartNew(writer.Write, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         Sample sample;

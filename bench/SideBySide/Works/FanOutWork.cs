@@ -13,7 +13,9 @@ internal sealed record FanOutWork(int Subscribers, int Depth, double WritesPerSe
     /// <summary>The deliveries of a write are slow together, so a p99 is that of the writes: of fewer than a hundred it is the slowest one.</summary>
     private const int LeastPacedWrites = 500;
 
-    internal string Name => $"fan-out to {Subscribers}, " + (WritesPerSecond > 0 ? $"{WritesPerSecond} writes/s" : $"depth {Depth}");
+    internal int ValueBytes { get; init; } = 100;
+
+    internal string Name => $"fan-out to {Subscribers}, " + (WritesPerSecond > 0 ? $"{WritesPerSecond} writes/s" : $"depth {Depth}") + (ValueBytes >= 1024 ? $", {ValueBytes / 1024} KiB" : "");
 
     internal static bool Suits(Target target) => target.Does(Feature.FanOut);
 

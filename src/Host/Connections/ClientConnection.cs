@@ -1,6 +1,8 @@
+using System.Diagnostics;
 using System.Text;
 using AdvoCache.Core;
 using AdvoCache.Host.Actions;
+using AdvoCache.Host.Fanout;
 using AdvoCache.Host.Frames;
 using AdvoCache.Log;
 using AdvoCache.Wire;
@@ -48,6 +50,10 @@ internal sealed class ClientConnection
     private ReadBatch _reads = new();
     private long _bytesInFlight;
 
+    /// <summary>What it has written since it last asked <see cref="Pace"/>, and when that was.</summary>
+    private int _bytesOfStep;
+    private long _stepBegan;
+
     /// <summary>The longest request since no write was on its way: a get behind it may find its value.</summary>
     private int _longestWrite;
     private long _arrivalsAtLastWrite;
@@ -84,6 +90,9 @@ internal sealed class ClientConnection
 
     /// <summary>Set once by the first open that succeeds.</summary>
     internal OpenedSheet? Opened { get; set; }
+
+    /// <summary>Of the sheet that it has opened, whether it subscribes or not.</summary>
+    internal WriterPace? Pace { get; set; }
 
     /// <summary>Its request for a lock, while the cluster has it in the queue.</summary>
     internal LockWait LockWait { get; } = new();
@@ -143,7 +152,7 @@ internal sealed class ClientConnection
     /// <summary>Whether the broadcaster will flush it; the applier's own note.</summary>
     internal bool FlushIsDue { get; set; }
 
-    /// <summary>When it was last told an index; the note of <see cref="Fanout.IdleIndex"/>.</summary>
+    /// <summary>When it was last told an index; the note of <see cref="IdleIndex"/>.</summary>
     internal long ToldIndexAt { get; set; }
 
     /// <summary>Ends the connection from this side: what is queued goes out, then the close frame.</summary>
@@ -344,6 +353,7 @@ internal sealed class ClientConnection
             _bytesInFlight = _longestWrite = 0;
         _longestWrite = Math.Max(_longestWrite, _reader.Message.Length);
         _writes.Enter();
+        _bytesOfStep += _reader.Message.Length;
         Interlocked.Add(ref _bytesInFlight, _reader.Message.Length + (action is RequestAction.DeletePrefix or RequestAction.DeleteSuffix ? ScanBytes : 0));
         if (Node.TrySubmit(command, ProposedSession, reply))
             return true;
@@ -388,6 +398,8 @@ internal sealed class ClientConnection
                     await HandleAsync();
                     if (_reader.Message.Length > KeptMessageBytes)
                         ForgetMessage();
+                    if (_bytesOfStep >= WriterPace.StepBytes)
+                        await PauseAsync();
                     break;
                 case Received.Goodbye:
                     await SettleAsync();
@@ -411,6 +423,15 @@ internal sealed class ClientConnection
             }
         }
         return false;
+    }
+
+    private Task PauseAsync()
+    {
+        var pause = Pace?.PauseAfter(_bytesOfStep, Stopwatch.GetElapsedTime(_stepBegan)) ?? TimeSpan.Zero;
+        (_bytesOfStep, _stepBegan) = (0, Stopwatch.GetTimestamp());
+        if (pause > TimeSpan.Zero)
+            _services.Counts.PausedWriter();
+        return Task.Delay(pause);
     }
 
     /// <summary>False: the connection is being sent away.</summary>

@@ -1,5 +1,3 @@
-using System.Buffers;
-using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using AdvoCache.Host.Fanout;
 using AdvoCache.Host.Frames;
@@ -8,16 +6,13 @@ using AdvoCache.Log;
 namespace AdvoCache.Host.Connections;
 
 /// <summary>
-/// What waits to be written to one connection, in order: small frames are copied behind each other and leave in one write, large ones
-/// are kept by reference, and a whole sheet is encoded only when its turn comes. Invariant: frames leave in the order of the calls.
+/// What waits to be written to one connection, in order: one <see cref="OutboxBatch"/> fills while the one before is written.
+/// Invariant: frames leave in the order of the calls.
 /// What a client asked for waits for room here and slows only that client; broadcasts do not wait: over the limit the connection is cut
-/// off, and nobody else waits for it.
+/// off, and nobody waits for it alone (see <see cref="Backpressure"/>).
 /// </summary>
 internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits limits, Action abort)
 {
-    /// <summary>Payloads from this size on are shared between connections instead of copied.</summary>
-    internal const int SharedFrom = 8 * 1024;
-
     /// <summary>The applier copies replies to gets here while no more than this waits.</summary>
     internal const int MaxCopiedBytes = 256 * 1024;
 
@@ -30,7 +25,6 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
     /// <summary>What a message that is encoded later takes meanwhile, however small it becomes.</summary>
     private const int DeferredOverhead = 256;
     private const int MaxBytesHere = 64 * 1024;
-    private const int KeptBufferBytes = 256 * 1024;
 
     /// <summary>What is written in one go, so that it shows whether a slow client takes any of it.</summary>
     private const int PieceBytes = 256 * 1024;
@@ -39,11 +33,14 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>None while the last is being written and nothing has come since. So most clients only ever have one, which stays in the processor's cache.</summary>
-    private Batch? _filling;
-    private Batch? _spare;
+    private OutboxBatch? _filling;
+    private OutboxBatch? _spare;
 
     /// <summary>What was taken with <see cref="TryBeginHere"/>; of whoever writes.</summary>
-    private Batch? _begun;
+    private OutboxBatch? _begun;
+
+    /// <summary>Written since it last stood in its writers' line; of whoever writes.</summary>
+    private int _bytesOfTurn;
     private bool _writing;
     private bool _closing;
     private bool _dead;
@@ -76,6 +73,12 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
     internal bool HasRoom
         => Volatile.Read(ref _waitingBytes) is var waiting && (waiting <= OutboxLimits.StepBytes || (waiting <= HighMarkBytes && !limits.AllExceeded));
 
+    /// <summary>Whether a sixteenth has piled up of what would cut it off.</summary>
+    internal bool IsFarBehind => Volatile.Read(ref _waitingBytes) - Volatile.Read(ref _deferredBytes) > limits.Bytes / 16;
+
+    /// <summary>How many writes have begun. It stands still while the other end does not read.</summary>
+    internal long Pieces => Volatile.Read(ref _pieces);
+
     /// <summary>How many more bytes the applier may copy here for replies; none or less when much waits.</summary>
     internal long RoomHere => HasRoom ? MaxCopiedBytes - Volatile.Read(ref _waitingBytes) : 0;
 
@@ -83,19 +86,18 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
     internal Send Begun => new(stream, _begun?.Bytes ?? default);
 
     /// <summary>For who adds to it. Under the gate.</summary>
-    private Batch Filling
+    private OutboxBatch Filling
     {
         get
         {
             if (_filling is null)
                 (_filling, _spare) = (_spare ?? new(), null);
-            _filling.CopyShared();
             return _filling;
         }
     }
 
     /// <summary>Brings into the processor's cache what the next frame will touch, and answers a number that means nothing. It takes no lock, so several outboxes wait for memory together.</summary>
-    internal int ReadAhead() => (_filling is { } batch ? batch.Small.FreeCapacity + batch.Large.Count : 0) + (stream.CanWrite ? 1 : 0);
+    internal int ReadAhead() => (_filling is { IsEmpty: true } ? 1 : 0) + (stream.CanWrite ? 1 : 0);
 
     /// <summary>Whether a write is under way of which the other end took something since this was asked last.</summary>
     internal bool IsBeingTaken()
@@ -149,8 +151,7 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
         {
             if (!TryAccept(payload.Length))
                 return;
-            WriteHeader(Opcode.Text, payload.Length);
-            Filling.Small.Write(payload);
+            Filling.CopyMessage(Opcode.Text, payload);
             CountUnderLock();
         }
     }
@@ -163,36 +164,21 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
         {
             if (!TryAccept(frames.Length))
                 return;
-            Filling.Small.Write(frames);
+            Filling.CopyFrames(frames);
             CountUnderLock();
         }
     }
 
-    /// <summary>Queues frames that others queue too, and that nobody writes to. They are copied only if something else leaves in the same write.</summary>
-    internal void ShareFrames(ReadOnlyMemory<byte> frames)
+    /// <summary>Queues frames that others queue too, and that nobody changes. Their array may be appended to.</summary>
+    internal void ShareFrames(ArraySegment<byte> frames)
     {
         MakeRoom();
         lock (_gate)
         {
-            if (!TryAccept(frames.Length))
+            if (!TryAccept(frames.Count))
                 return;
             Filling.Share(frames);
             CountUnderLock();
-        }
-    }
-
-    /// <summary>Queues a message out of the feed that others queue too, and that nobody writes to.</summary>
-    internal void Share(byte[] payload)
-    {
-        MakeRoom();
-        lock (_gate)
-        {
-            if (!TryAccept(payload.Length))
-                return;
-            WriteHeader(Opcode.Text, payload.Length);
-            Filling.Large.Add((Filling.Small.WrittenCount, payload));
-            if (_waitingBytes - _deferredBytes >= OutboxLimits.StepBytes)
-                (_fillingBacklog ??= limits.Begin(this)).AddShared(payload);
         }
     }
 
@@ -217,10 +203,7 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
         {
             if (_closing || _dead)
                 return;
-            WriteHeader(Opcode.Close, sizeof(ushort) + reason.Length);
-            BinaryPrimitives.WriteUInt16BigEndian(Filling.Small.GetSpan(sizeof(ushort)), code);
-            Filling.Small.Advance(sizeof(ushort));
-            Filling.Small.Write(reason);
+            Filling.CopyMessage(Opcode.Close, [(byte)(code >> 8), (byte)code, .. reason]);
             _closing = true;
         }
         Flush();
@@ -267,7 +250,10 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
     {
         lock (_gate)
         {
-            if (_filling is not (null or { Large.Count: 0, Bytes.Length: <= MaxBytesHere }))
+            if (_writing)
+                return false;
+            _filling?.Seal();
+            if (_filling is not (null or { IsOnePart: true, Bytes.Length: <= MaxBytesHere }))
             {
                 FlushUnderLock();
                 return false;
@@ -286,8 +272,7 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
             if (_closing || _dead)
                 return;
             _waitingBytes += payload.Length + MaxHeaderBytes;
-            WriteHeader(opcode, payload.Length);
-            Filling.Small.Write(payload);
+            Filling.CopyMessage(opcode, payload);
             CountUnderLock();
         }
     }
@@ -302,7 +287,8 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
                 return;
             _waitingBytes += bytes;
             _deferredBytes += bytes;
-            Filling.Large.Add((Filling.Small.WrittenCount, message));
+            Filling.Defer(message);
+            CountUnderLock();
         }
     }
 
@@ -339,12 +325,16 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
     private async Task WriteAsync(int sent)
     {
         (var begun, _begun) = (_begun, null);
+        _bytesOfTurn = 0;
         try
         {
             if (sent < begun?.Bytes.Length)
                 await WritePiecesAsync(begun.Bytes[sent..]);
             for (var batch = TakeBatch(written: begun); batch is not null; batch = TakeBatch(written: batch))
-                await (batch.Large.Count == 0 ? WritePiecesAsync(batch.Bytes) : WriteMixedAsync(batch));
+            {
+                await TurnAsync();
+                await (batch.IsOnePart ? WriteInTurnAsync(batch.Bytes) : WritePartsAsync(batch));
+            }
         }
         catch (Exception gone) when (gone is IOException or OperationCanceledException or ObjectDisposedException or InvalidOperationException)
         {
@@ -355,7 +345,7 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
         }
     }
 
-    private void TakeBackUnderLock(Batch batch)
+    private void TakeBackUnderLock(OutboxBatch batch)
     {
         _waitingBytes = Math.Max(0, _waitingBytes - batch.WaitingBytes);
         _deferredBytes = Math.Max(0, _deferredBytes - batch.DeferredBytes);
@@ -377,7 +367,7 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
         waiter = null;
     }
 
-    private Batch? TakeBatch(Batch? written)
+    private OutboxBatch? TakeBatch(OutboxBatch? written)
     {
         lock (_gate)
         {
@@ -392,10 +382,11 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
         }
     }
 
-    private Batch? TakeBatchUnderLock()
+    private OutboxBatch? TakeBatchUnderLock()
     {
         if (_filling is not { IsEmpty: false } batch || _dead)
             return null;
+        batch.Seal();
         _filling = null;
         (_leavingBacklog, _fillingBacklog) = (_fillingBacklog, null);
         // Only one batch is on its way at a time, so all that waits now is in it.
@@ -403,23 +394,23 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
         return batch;
     }
 
-    private async ValueTask WriteMixedAsync(Batch batch)
+    private async ValueTask WritePartsAsync(OutboxBatch batch)
     {
-        var written = 0;
-        foreach (var (smallBefore, large) in batch.Large)
+        for (var part = 0; part < batch.Parts;)
         {
-            if (smallBefore > written)
-                await WritePiecesAsync(batch.Small.WrittenMemory[written..smallBefore]);
-            written = smallBefore;
-            if (large is byte[] payload)
-                await WritePiecesAsync(payload);
-            else if (large is IDeferredMessages messages)
-                await WriteDeferredAsync(messages);
-            else
-                await WriteDeferredAsync((IDeferredMessage)large);
+            if (batch.DeferredOf(part) is { } deferred)
+            {
+                await (deferred is IDeferredMessages messages ? WriteDeferredAsync(messages) : WriteDeferredAsync((IDeferredMessage)deferred));
+                part++;
+                continue;
+            }
+            await TurnAsync();
+            var bytes = batch.Gather(ref part, writers.Parts, out var buffer);
+            if (!bytes.IsEmpty)
+                await WriteInTurnAsync(bytes);
+            if (buffer is not null)
+                writers.Parts.Return(buffer); // not after a failure: the stream may hold it still
         }
-        if (written < batch.Small.WrittenCount)
-            await WritePiecesAsync(batch.Small.WrittenMemory[written..]);
     }
 
     /// <summary>In one frame if it is short, else in parts, so that not all of it has to be in memory.</summary>
@@ -439,7 +430,7 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
             header.AsMemory(0, length).CopyTo(frame);
             await WritePiecesAsync(frame);
         }
-        writers.Parts.Return(part); // not after a failure: the stream may hold it still
+        writers.Parts.Return(part); // as above
     }
 
     /// <summary>Many messages a write, as with those that were queued one by one.</summary>
@@ -449,8 +440,7 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
         var (message, frames) = (writers.Parts.Get(), writers.Parts.Get());
         while (messages.TryWriteNext(message))
         {
-            frames.Advance(FrameHeader.Format(frames.GetSpan(MaxHeaderBytes), Opcode.Text, message.WrittenCount));
-            frames.Write(message.WrittenSpan);
+            frames.Advance(FrameHeader.Frame(frames.GetSpan(MaxHeaderBytes + message.WrittenCount), Opcode.Text, message.WrittenSpan));
             message.ResetWrittenCount();
             if (frames.WrittenCount < IDeferredMessage.PartBytes)
                 continue;
@@ -461,6 +451,21 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
         await WritePiecesAsync(frames.WrittenMemory);
         writers.Parts.Return(message);
         writers.Parts.Return(frames); // as above
+    }
+
+    /// <summary>A client that always has more would keep the thread, and those behind it be cut off as too slow.</summary>
+    private Task TurnAsync()
+    {
+        if (_bytesOfTurn < OutboxWriters.TurnBytes)
+            return Task.CompletedTask;
+        _bytesOfTurn = 0;
+        return writers.NextTurnAsync();
+    }
+
+    private ValueTask WriteInTurnAsync(ReadOnlyMemory<byte> bytes)
+    {
+        _bytesOfTurn += bytes.Length;
+        return WritePiecesAsync(bytes);
     }
 
     private ValueTask WritePiecesAsync(ReadOnlyMemory<byte> bytes)
@@ -509,63 +514,15 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
         ThreadPool.UnsafeQueueUserWorkItem(static cut => cut(), abort, preferLocal: false);
     }
 
-    /// <summary>Is to follow when bytes were copied.</summary>
+    /// <summary>Is to follow when something was added.</summary>
     private void CountUnderLock()
     {
-        var grown = (_filling?.Small.WrittenCount ?? 0) - (_fillingBacklog?.CopiedBytes ?? 0);
+        if (_waitingBytes - _deferredBytes < OutboxLimits.StepBytes)
+            return;
+        while (Filling.NextUncounted() is { } shared)
+            (_fillingBacklog ??= limits.Begin(this)).AddShared(shared);
+        var grown = Filling.CopiedBytes - (_fillingBacklog?.CopiedBytes ?? 0);
         if (grown >= OutboxLimits.StepBytes)
             (_fillingBacklog ??= limits.Begin(this)).AddCopied(grown);
-    }
-
-    private void WriteHeader(Opcode opcode, int length)
-        => Filling.Small.Advance(FrameHeader.Format(Filling.Small.GetSpan(MaxHeaderBytes), opcode, length));
-
-    /// <summary>Small bytes in one run, and what stands between them.</summary>
-    private sealed class Batch
-    {
-        /// <summary>Frames of the feed, for as long as they are all that it has.</summary>
-        private ReadOnlyMemory<byte> _shared;
-
-        internal ArrayBufferWriter<byte> Small { get; private set; } = new(4096);
-
-        /// <summary>All of it, if nothing is large.</summary>
-        internal ReadOnlyMemory<byte> Bytes => _shared.IsEmpty ? Small.WrittenMemory : _shared;
-
-        /// <summary>How many small bytes come before, and the payload (its header is among the small bytes) or deferred message.</summary>
-        internal List<(int SmallBefore, object Message)> Large { get; } = [];
-
-        /// <summary>What it counts for among the waiting and the deferred bytes until it is written.</summary>
-        internal long WaitingBytes { get; set; }
-        internal long DeferredBytes { get; set; }
-
-        internal bool IsEmpty => _shared.IsEmpty && Small.WrittenCount == 0 && Large.Count == 0;
-
-        internal void Share(ReadOnlyMemory<byte> frames)
-        {
-            if (IsEmpty)
-                _shared = frames;
-            else
-                Small.Write(frames.Span);
-        }
-
-        /// <summary>Is to come before anything is added.</summary>
-        internal void CopyShared()
-        {
-            if (_shared.IsEmpty)
-                return;
-            Small.Write(_shared.Span);
-            _shared = default;
-        }
-
-        internal void Clear()
-        {
-            _shared = default;
-            Large.Clear();
-            WaitingBytes = DeferredBytes = 0;
-            if (Small.Capacity > KeptBufferBytes)
-                Small = new(4096);
-            else
-                Small.ResetWrittenCount();
-        }
     }
 }

@@ -3,7 +3,7 @@ namespace AdvoCache.Host.Connections;
 /// <summary>
 /// How much may wait for one client, and for all clients of a node together: many that do not read, the tabs of laptops that sleep say, would take the node's memory
 /// long before one of them is at its own limit. Over the second those are cut off for whom more than a little has waited longest (docs/adr/0079).
-/// Invariant: a shared message counts once, for as long as a backlog has it. Its lock is taken within an outbox's, never around one.
+/// Invariant: an array of shared frames counts once, for as long as a backlog has it. Its lock is taken within an outbox's, never around one.
 /// </summary>
 internal sealed class OutboxLimits(long bytes, long bytesOfAll = long.MaxValue)
 {
@@ -13,7 +13,7 @@ internal sealed class OutboxLimits(long bytes, long bytesOfAll = long.MaxValue)
     private readonly Lock _gate = new();
     private readonly LinkedList<Backlog> _oldestFirst = [];
 
-    /// <summary>How many backlogs have each shared message.</summary>
+    /// <summary>How many backlogs have each shared array.</summary>
     private readonly Dictionary<byte[], int> _holders = [];
     private long _counted;
 
@@ -61,13 +61,13 @@ internal sealed class OutboxLimits(long bytes, long bytesOfAll = long.MaxValue)
                 _limits._counted += bytes;
         }
 
-        internal void AddShared(byte[] message)
+        internal void AddShared(byte[] array)
         {
-            _shared.Add(message);
+            _shared.Add(array);
             lock (_limits._gate)
             {
-                if ((_limits._holders[message] = _limits._holders.GetValueOrDefault(message) + 1) == 1)
-                    _limits._counted += message.Length;
+                if ((_limits._holders[array] = _limits._holders.GetValueOrDefault(array) + 1) == 1)
+                    _limits._counted += array.Length;
             }
         }
 
@@ -78,10 +78,10 @@ internal sealed class OutboxLimits(long bytes, long bytesOfAll = long.MaxValue)
             {
                 _limits._oldestFirst.Remove(_place);
                 _limits._counted -= CopiedBytes;
-                foreach (var message in _shared)
+                foreach (var array in _shared)
                 {
-                    if (--_limits._holders[message] == 0 && _limits._holders.Remove(message))
-                        _limits._counted -= message.Length;
+                    if (--_limits._holders[array] == 0 && _limits._holders.Remove(array))
+                        _limits._counted -= array.Length;
                 }
             }
         }

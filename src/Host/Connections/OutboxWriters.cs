@@ -8,10 +8,14 @@ namespace AdvoCache.Host.Connections;
 /// </summary>
 internal sealed class OutboxWriters : IThreadPoolWorkItem
 {
+    /// <summary>An outbox that has written so much lets the others go before its next write.</summary>
+    internal const int TurnBytes = 256 * 1024;
+
     /// <summary>The others have requests to read and entries to apply.</summary>
     private static readonly int MaxThreads = Math.Max(1, Environment.ProcessorCount / 2);
 
-    private readonly ConcurrentQueue<Outbox> _due = new();
+    /// <summary>Outboxes, and the next turns of those that have had one.</summary>
+    private readonly ConcurrentQueue<object> _due = new();
     private int _threads;
 
     internal PartBuffers Parts { get; } = new();
@@ -20,6 +24,15 @@ internal sealed class OutboxWriters : IThreadPoolWorkItem
     {
         _due.Enqueue(outbox);
         WakeAnother();
+    }
+
+    /// <summary>Is completed by a writer's thread, behind all outboxes that wait for one now.</summary>
+    internal Task NextTurnAsync()
+    {
+        var turn = new TaskCompletionSource();
+        _due.Enqueue(turn);
+        WakeAnother();
+        return turn.Task;
     }
 
     /// <summary>
@@ -34,8 +47,8 @@ internal sealed class OutboxWriters : IThreadPoolWorkItem
     /// <summary>Writes what waits by now, no more, and leaves.</summary>
     internal void WriteHere()
     {
-        for (var waiting = _due.Count; waiting > 0 && _due.TryDequeue(out var outbox); waiting--)
-            outbox.Write();
+        for (var waiting = _due.Count; waiting > 0 && _due.TryDequeue(out var next); waiting--)
+            Serve(next);
         Interlocked.Decrement(ref _threads);
         if (!_due.IsEmpty)
             WakeAnother();
@@ -45,12 +58,20 @@ internal sealed class OutboxWriters : IThreadPoolWorkItem
     {
         do
         {
-            while (_due.TryDequeue(out var outbox))
-                outbox.Write();
+            while (_due.TryDequeue(out var next))
+                Serve(next);
             Interlocked.Decrement(ref _threads);
             // Whoever queued before the decrement may have counted on this thread.
         }
         while (!_due.IsEmpty && TryJoin());
+    }
+
+    private static void Serve(object next)
+    {
+        if (next is Outbox outbox)
+            outbox.Write();
+        else
+            ((TaskCompletionSource)next).SetResult();
     }
 
     private void WakeAnother()

@@ -10,7 +10,7 @@ namespace AdvoCache.Host.Fanout;
 /// Tells this node's connections what happened to their sheets, in log order: each change is encoded once and goes to the sheet's
 /// feed. Owned by the applier: everything here but <see cref="EntryApplied"/> runs under the store's gate, and nothing here waits for a connection.
 /// </summary>
-internal sealed class Broadcaster(ReplicaStream replicas, IdleIndex idle, Deliveries deliveries) : IApplyListener
+internal sealed class Broadcaster(ReplicaStream replicas, IdleIndex idle, Deliveries deliveries, Backpressure backpressure) : IApplyListener
 {
     private readonly Dictionary<SheetNumber, SheetFeed> _bySheet = [];
     private readonly Dictionary<SessionId, ClientConnection> _bySession = [];
@@ -91,11 +91,11 @@ internal sealed class Broadcaster(ReplicaStream replicas, IdleIndex idle, Delive
     internal void Attach(ClientConnection connection, SessionId session, Sheet sheet, bool subscribes)
     {
         _bySession[session] = connection;
-        if (!subscribes)
-            return;
         if (!_bySheet.TryGetValue(sheet.Number, out var feed))
             _bySheet.Add(sheet.Number, feed = new());
-        feed.Join(connection.Outbox);
+        connection.Pace = feed.Pace;
+        if (subscribes)
+            feed.Join(connection.Outbox);
     }
 
     /// <summary>The connection wants to learn the index also when nothing happens to its sheet.</summary>
@@ -132,6 +132,9 @@ internal sealed class Broadcaster(ReplicaStream replicas, IdleIndex idle, Delive
                 break;
             case EventKind.SessionEnded:
                 Detach(happened.By, happened.Sheet);
+                break;
+            case EventKind.WritersSlowed:
+                _bySheet.GetValueOrDefault(happened.Sheet.Number)?.Pace.Slow(happened.Sheet.Collaborators);
                 break;
             case EventKind.SheetDropped:
                 _bySheet.Remove(happened.Sheet.Number);
@@ -190,6 +193,7 @@ internal sealed class Broadcaster(ReplicaStream replicas, IdleIndex idle, Delive
         ChangeMessage.Write(message, new(happened.Kind, happened.Index, happened.Content));
         feed.Tell(message.WrittenSpan, sender);
         idle.Told(feed);
+        backpressure.Told(feed, happened.Sheet.Number, message.WrittenCount);
         deliveries.Add(feed);
     }
 

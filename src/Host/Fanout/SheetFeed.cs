@@ -7,23 +7,33 @@ namespace AdvoCache.Host.Fanout;
 
 /// <summary>
 /// The latest changes of one sheet, on their way to its clients on this node. Each is framed once; a client's outbox takes all that it has not got
-/// in one copy, when the feed is delivered or before anything else is queued there. Invariant: every outbox gets every change but its own client's, in their order.
+/// at once, when the feed is delivered or before anything else is queued there. Invariant: every outbox gets every change but its own client's, in their order.
 /// </summary>
 internal sealed class SheetFeed
 {
-    /// <summary>So many clients or more are sent one array, which is garbage afterwards, instead of a copy each (docs/adr/0073).</summary>
+    /// <summary>So many clients or more refer to the feed's block instead of taking a copy each (docs/adr/0073, 0100).</summary>
     internal const int SharedAmong = 16;
 
-    /// <summary>With more than this the outboxes take their copies at once.</summary>
-    private const int MaxWaitingBytes = 64 * 1024;
+    /// <summary>No more waits here: the outboxes take it first.</summary>
+    private const int BlockBytes = 64 * 1024;
     private const int FirstBytes = 1024;
 
     private readonly Lock _gate = new();
     /// <summary>Changed under the store's gate as well, so that whoever holds that may read it.</summary>
     private readonly List<Outbox> _subscribers = [];
-    /// <summary>Out of the pool while something waits: there may be many sheets.</summary>
-    private byte[] _frames = [];
+
+    /// <summary>A shared one is only appended to, and is garbage in the end. Any other is out of the pool while something waits: there may be many sheets.</summary>
+    private byte[] _block = [];
+    private bool _isShared;
+
+    /// <summary>Where in the block the frames lie that wait, and how long they are.</summary>
+    private int _start;
     private int _waiting;
+
+    internal WriterPace Pace { get; } = new(TimeProvider.System);
+
+    /// <summary>The note of <see cref="Backpressure"/>.</summary>
+    internal int BytesSinceLook { get; set; }
 
     /// <summary>It waits to be delivered; the note of <see cref="Deliveries"/>.</summary>
     internal bool DeliveryIsDue { get; set; }
@@ -34,8 +44,25 @@ internal sealed class SheetFeed
     /// <summary>How many clients hear it.</summary>
     internal int Subscribers => _subscribers.Count;
 
+    internal bool HasMany => _subscribers.Count >= SharedAmong;
+
     /// <summary>Whether anybody but this client would hear a change.</summary>
     internal bool IsHeardBeside(Outbox? sender) => _subscribers.Count > 1 || (_subscribers.Count == 1 && !ReferenceEquals(_subscribers[0], sender));
+
+    /// <summary>How many clients are far behind, and the sum of their <see cref="Outbox.Pieces"/>.</summary>
+    internal (int Clients, long Pieces) CountFarBehind()
+    {
+        var (clients, pieces) = (0, 0L);
+        lock (_gate)
+        {
+            foreach (var subscriber in _subscribers)
+            {
+                if (subscriber.IsFarBehind)
+                    (clients, pieces) = (clients + 1, pieces + subscriber.Pieces);
+            }
+        }
+        return (clients, pieces);
+    }
 
     /// <summary>The client hears what is told from now on.</summary>
     internal void Join(Outbox outbox)
@@ -54,6 +81,9 @@ internal sealed class SheetFeed
             Give(outbox);
             outbox.Feed = null;
             _subscribers.Remove(outbox);
+            // The block goes: so few do not make up for it.
+            if (_isShared && !HasMany)
+                GiveAll();
         }
     }
 
@@ -62,9 +92,9 @@ internal sealed class SheetFeed
     {
         lock (_gate)
         {
-            if (message.Length >= Outbox.SharedFrom)
+            if (message.Length >= OutboxBatch.SharedFrom)
             {
-                TellShared(message.ToArray(), sender);
+                TellLarge(message, sender);
                 return;
             }
             if (sender is not null)
@@ -72,8 +102,6 @@ internal sealed class SheetFeed
             Write(message);
             if (sender is not null)
                 sender.TakenOfFeed = _waiting;
-            if (_waiting > MaxWaitingBytes)
-                GiveAll();
         }
     }
 
@@ -110,13 +138,15 @@ internal sealed class SheetFeed
     }
 
     /// <summary>Large messages are kept by reference in each outbox, behind all that came before them.</summary>
-    private void TellShared(byte[] message, Outbox? sender)
+    private void TellLarge(ReadOnlySpan<byte> message, Outbox? sender)
     {
+        Span<byte> header = stackalloc byte[FrameHeader.MaxBytes];
+        byte[] frame = [.. header[..FrameHeader.Format(header, Opcode.Text, message.Length)], .. message];
         GiveAll();
         foreach (var subscriber in _subscribers)
         {
             if (!ReferenceEquals(subscriber, sender))
-                subscriber.Share(message);
+                subscriber.ShareFrames(frame);
         }
     }
 
@@ -132,43 +162,49 @@ internal sealed class SheetFeed
 
     private void GiveAll()
     {
-        var shared = _subscribers.Count >= SharedAmong ? _frames.AsSpan(0, _waiting).ToArray() : [];
         foreach (var subscriber in _subscribers)
         {
-            if (subscriber.TakenOfFeed < shared.Length)
-                subscriber.ShareFrames(shared.AsMemory(subscriber.TakenOfFeed));
-            else
-                Give(subscriber);
+            Give(subscriber);
             subscriber.TakenOfFeed = 0;
         }
+        _start += _waiting;
         // Behind the last of them: who sees this takes no lock.
         Volatile.Write(ref _waiting, 0);
-        if (_frames.Length > 0)
-            ArrayPool<byte>.Shared.Return(_frames);
-        _frames = [];
+        if (!_isShared || !HasMany)
+            MoveTo([], isShared: false);
     }
 
     private void Give(Outbox outbox)
     {
         if (outbox.TakenOfFeed == _waiting)
             return;
-        outbox.TakeFrames(_frames.AsSpan(outbox.TakenOfFeed, _waiting - outbox.TakenOfFeed));
+        var frames = new ArraySegment<byte>(_block, _start + outbox.TakenOfFeed, _waiting - outbox.TakenOfFeed);
+        if (_isShared)
+            outbox.ShareFrames(frames);
+        else
+            outbox.TakeFrames(frames);
         outbox.TakenOfFeed = _waiting;
     }
 
     private void Write(ReadOnlySpan<byte> message)
     {
-        var needed = _waiting + FrameHeader.MaxBytes + message.Length;
-        if (needed > _frames.Length)
+        var bytes = FrameHeader.MaxBytes + message.Length;
+        if (_start + _waiting + bytes > _block.Length)
         {
-            var larger = ArrayPool<byte>.Shared.Rent(Math.Max(needed, Math.Max(FirstBytes, 2 * _frames.Length)));
-            _frames.AsSpan(0, _waiting).CopyTo(larger);
-            if (_frames.Length > 0)
-                ArrayPool<byte>.Shared.Return(_frames);
-            _frames = larger;
+            // So at least about half of a block is used, and whoever is behind has long runs, which are not copied.
+            if (_waiting > BlockBytes / 2)
+                GiveAll();
+            MoveTo(HasMany ? GC.AllocateUninitializedArray<byte>(BlockBytes) : ArrayPool<byte>.Shared.Rent(Math.Max(FirstBytes, _waiting + bytes)), isShared: HasMany);
         }
-        _waiting += FrameHeader.Format(_frames.AsSpan(_waiting), Opcode.Text, message.Length);
-        message.CopyTo(_frames.AsSpan(_waiting));
-        _waiting += message.Length;
+        _waiting += FrameHeader.Frame(_block.AsSpan(_start + _waiting), Opcode.Text, message);
+    }
+
+    /// <summary>What waits comes along, so that it is delivered in one piece.</summary>
+    private void MoveTo(byte[] block, bool isShared)
+    {
+        _block.AsSpan(_start, _waiting).CopyTo(block);
+        if (!_isShared && _block.Length > 0)
+            ArrayPool<byte>.Shared.Return(_block);
+        (_block, _start, _isShared) = (block, 0, isShared);
     }
 }

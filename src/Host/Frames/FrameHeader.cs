@@ -40,4 +40,12 @@ internal static class FrameHeader
                 return MaxBytes;
         }
     }
+
+    /// <summary>Writes a whole message, header and payload, and answers how many bytes that took.</summary>
+    internal static int Frame(Span<byte> frame, Opcode opcode, ReadOnlySpan<byte> payload)
+    {
+        var header = Format(frame, opcode, payload.Length);
+        payload.CopyTo(frame[header..]);
+        return header + payload.Length;
+    }
 }

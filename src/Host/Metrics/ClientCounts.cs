@@ -12,13 +12,19 @@ internal sealed class ClientCounts
     private readonly long[] _refused = new long[Enum.GetValues<ErrorCode>().Length];
 
     private long _tooSlow;
+    private long _writerPauses;
 
     /// <summary>Clients that were cut off because too much waited for them.</summary>
     internal long TooSlow => Volatile.Read(ref _tooSlow);
 
+    /// <summary>See <see cref="Fanout.Backpressure"/>.</summary>
+    internal long WriterPauses => Volatile.Read(ref _writerPauses);
+
     internal void Asked(RequestAction action) => Interlocked.Increment(ref _asked[(int)action]);
 
     internal void Refused(ErrorCode code) => Interlocked.Increment(ref _refused[(int)code]);
+
+    internal void PausedWriter() => Interlocked.Increment(ref _writerPauses);
 
     internal void CutOffAsTooSlow() => Interlocked.Increment(ref _tooSlow);
 

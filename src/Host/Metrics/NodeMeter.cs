@@ -45,6 +45,7 @@ internal sealed class NodeMeter : IDisposable
         Counter("hits", "Gets here that found their key.", static now => now.Uses.Hits);
         Counter("misses", "Gets here that found no key.", static now => now.Uses.Misses);
         Counter("slow_clients", "Clients that were cut off because too much waited for them.", _ => services.Counts.TooSlow);
+        Counter("writer_pauses", "How often a writer was slowed because clients of its sheet were far behind.", _ => services.Counts.WriterPauses);
         Counter("bcrypt.runs", "Passwords hashed here.", _ => services.Passwords.Runs);
         _meter.CreateObservableCounter("advocache.event_loop.busy", () => loops.Busy.TotalSeconds, "s", "How long the threads that serve clients have worked, on average.");
     }

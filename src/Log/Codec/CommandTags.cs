@@ -36,6 +36,7 @@ public static class CommandTags
         new Row<MakeRoom>(24),
         new Row<TouchKeys>(25, isShort: true),
         new Row<ReopenSheet>(26),
+        new Row<SlowWriters>(27, isShort: true),
     ];
 
     private static readonly Row?[] ByTag = Index();

@@ -48,6 +48,7 @@ internal sealed class StepDraw
         Maker(1, static draw => new NameCluster(new((ulong)draw._random.Next(3)), draw.OneIn(2) ? draw._store.ClusterId : default)),
         Maker(1, static draw => new CompareDigests(new(draw._random.Next(-1, 20)), draw._random.Next(4) * 200L)),
         Maker(1, static draw => new ReportDigest(draw._random.Next(100), draw.Pick(Nodes).Utf8(), StateSlice.Form, draw.Key())),
+        Maker(1, static draw => new SlowWriters(new(draw._random.Next(20)))),
     ];
 
     private static readonly int AllWeights = Makers.Sum(static maker => maker.Weight);
@@ -143,7 +144,8 @@ internal sealed class StepDraw
 
     private static NodeRun RunOf(int node, int run) => new(0x9E37_79B9_7F4A_7C15 * (ulong)((node * RunsANode) + run));
 
-    private byte[] Key() => (Pick(KeyStems) + (OneIn(3) ? "" : Pick(KeyStems))).Utf8();
+    /// <summary>Often the same, or few commands would meet an entry.</summary>
+    private byte[] Key() => OneIn(4) ? "a".Utf8() : (Pick(KeyStems) + (OneIn(3) ? "" : Pick(KeyStems))).Utf8();
 
     private byte[] LockName() => _random.Next(8) switch
     {

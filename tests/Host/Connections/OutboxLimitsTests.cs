@@ -25,10 +25,10 @@ public sealed class OutboxLimitsTests
     public void Shared_messages_count()
     {
         var (first, second) = (Client(), Client());
-        for (var i = 0; i < 8 * OutboxLimits.StepBytes / Outbox.SharedFrom; i++)
+        for (var i = 0; i < 8 * OutboxLimits.StepBytes / OutboxBatch.SharedFrom; i++)
         {
-            first.Share(new byte[Outbox.SharedFrom]);
-            second.Share(new byte[Outbox.SharedFrom]);
+            first.ShareFrames(new byte[OutboxBatch.SharedFrom]);
+            second.ShareFrames(new byte[OutboxBatch.SharedFrom]);
         }
         Assert.Equal((true, false), (first.Overflowed, second.Overflowed));
     }
@@ -37,8 +37,8 @@ public sealed class OutboxLimitsTests
     public async Task A_shared_message_counts_once_until_the_last_has_it()
     {
         var (first, second, message) = (Client(), Client(), Steps(6));
-        first.Share(message);
-        second.Share(message);
+        first.ShareFrames(message);
+        second.ShareFrames(message);
         Assert.False(_limits.AllExceeded);
 
         Client().TakeFrames(Steps(10));
@@ -55,7 +55,7 @@ public sealed class OutboxLimitsTests
     {
         using var socket = new SlowStream();
         var stalled = Client(socket);
-        stalled.Share(Steps(11));
+        stalled.ShareFrames(Steps(11));
         stalled.Flush();
         await socket.TakeAsync();
 

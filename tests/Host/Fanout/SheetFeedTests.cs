@@ -93,15 +93,14 @@ public abstract class SheetFeedTests
     [Fact]
     public async Task A_large_change_is_told_in_its_place()
     {
-        var large = new byte[Outbox.SharedFrom];
+        var large = new byte[OutboxBatch.SharedFrom];
         Tell("a");
         _feed.Tell(large, sender: _one.Outbox);
         Tell("b");
         _feed.Deliver();
         Assert.Equal("ab", await _one.Next());
-        Assert.Equal(3 + 4, (await _other.NextBytes()).Length); // the small change, and the large one's header
-        Assert.Equal(large, await _other.NextBytes());
-        Assert.Equal("b", await _other.Next());
+        byte[] inOneWrite = [0x81, 1, (byte)'a', 0x81, 126, 0x20, 0, .. large, 0x81, 1, (byte)'b'];
+        Assert.Equal(inOneWrite, await _other.NextBytes());
     }
 
     [Fact]
@@ -145,9 +144,9 @@ public abstract class SheetFeedTests
         Assert.Equal("a", await _one.Next());
         Assert.Equal("a", await _other.Next());
 
-        _feed.Tell(new byte[Outbox.SharedFrom], sender: null);
+        _feed.Tell(new byte[OutboxBatch.SharedFrom], sender: null);
         _feed.Deliver(here); // and nobody writes the group
-        Assert.Equal(4, (await _one.NextBytes()).Length);
+        Assert.Equal(4 + OutboxBatch.SharedFrom, (await _one.NextBytes()).Length);
     }
 
     [Fact]

@@ -37,6 +37,7 @@ public sealed class CommandTagTests
         [typeof(MakeRoom)] = 24,
         [typeof(TouchKeys)] = 25,
         [typeof(ReopenSheet)] = 26,
+        [typeof(SlowWriters)] = 27,
     };
 
     private static IEnumerable<Type> AllCommands
