@@ -34,7 +34,11 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
     private static readonly RequestWork[] DeepPipelines = [new("set", 64, 1000, 100), new("set", 64, 256, 4096), new("get", 64, 256, 4096)];
     private static readonly FanOutWork PacedFanOut = new(100, 1, WritesPerSecond: 50);
     private static readonly FanOutWork[] FanOuts = [new(100, 1), new(100, 32), PacedFanOut];
-    private static readonly FanOutWork[] Bursts = [new(1000, 256), new(1000, 256) { ValueBytes = 1024 }, new(100, 256) { ValueBytes = 4096 }, new(100, 32) { ValueBytes = 16 * 1024 }];
+    private static readonly FanOutWork[] Bursts =
+    [
+        new(1000, 256), new(1000, 256) { ValueBytes = 1024 }, new(100, 256) { ValueBytes = 4096 }, new(100, 32) { ValueBytes = 16 * 1024 },
+        new(12, 256) { ValueBytes = 1024 }, new(12, 256) { ValueBytes = 4096 }, new(42, 256) { ValueBytes = 4096 },
+    ];
 
     /// <summary>Works that start what they measure themselves.</summary>
     private static readonly string[] OwnSystems = ["alone", "fresh", "memory", "growth", "large", "dropped", "follow"];

@@ -12,8 +12,13 @@ namespace AdvoCache.Host.Actions;
 /// </summary>
 internal sealed class Reads(CacheNode node, SheetUses uses)
 {
-    /// <summary>After so many bytes of values the rest of a batch waits for a write: others have their turn, and the outbox can keep its buffer (docs/adr/0098).</summary>
+    /// <summary>After so many bytes of values the rest of a batch waits for a write: others have their turn, and can use the same blocks (docs/adr/0098, 0101).</summary>
     private const int TurnBytes = 128 * 1024;
+
+    /// <summary>After so many the rest is not for an event loop.</summary>
+    private const int LittleBytes = 32 * 1024;
+
+    private static bool IsOnPool => Thread.CurrentThread.IsThreadPoolThread;
 
     /// <summary>Completes when the batch may be answered; false: no majority has confirmed it in time.</summary>
     internal ValueTask<bool> ConfirmAsync(ClientConnection connection, ReadBatch batch)
@@ -43,8 +48,14 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
             // A client that asks faster than it reads waits here, not the applier.
             if (batch.CopiedBytes >= TurnBytes)
             {
+                connection.Outbox.FlushHere();
                 await connection.Outbox.NextWriteAsync();
                 batch.CopiedBytes = 0;
+                await ReadScheduler.NextTurnAsync();
+            }
+            else if (IsTurnOver(batch))
+            {
+                await ReadScheduler.NextTurnAsync();
             }
             await connection.Outbox.HasRoomAsync();
             var work = new Work(this, connection, batch, next, now);
@@ -59,12 +70,17 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
             // The leader may have set the clock back.
             now = Moment.Earlier(now, node.Clock.Now);
         }
+        // In the writers' line a crowd would hold all its blocks at once.
+        if (batch.CopiedBytes >= LittleBytes && IsOnPool)
+            connection.Outbox.FlushHere();
     }
 
     /// <summary>About how long the replies to a batch of gets would be now, if no value were shorter than so many bytes.</summary>
     internal long ReplyBytes(ClientConnection connection, ReadBatch batch, int leastValueBytes)
         => node.Read((connection, batch, leastValueBytes), static (store, asked) => ValueBytes(store, asked.connection, asked.batch, asked.leastValueBytes))
             + batch.Bytes + (batch.Count * FoundValue.ReplyBytes);
+
+    private static bool IsTurnOver(ReadBatch batch) => batch.CopiedBytes >= LittleBytes && (batch.CopiedBytes >= TurnBytes || !IsOnPool);
 
     private static long ValueBytes(SheetStore store, ClientConnection connection, ReadBatch batch, int leastBytes)
     {
@@ -123,7 +139,7 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
         var slots = FindSlots(store, sheet, batch, next, stackalloc int[Lookahead.MaxKeys]);
         if (!batch.IsTouched)
             node.Touch(sheet.Number, slots);
-        for (; next < work.Next + slots.Length && batch.CopiedBytes < TurnBytes && connection.Outbox.HasRoom; next++)
+        for (; next < work.Next + slots.Length && !IsTurnOver(batch) && connection.Outbox.HasRoom; next++)
         {
             if (batch[next].Action == RequestAction.Dump)
             {

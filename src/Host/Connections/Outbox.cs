@@ -91,7 +91,7 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
         get
         {
             if (_filling is null)
-                (_filling, _spare) = (_spare ?? new(), null);
+                (_filling, _spare) = (_spare ?? new(writers.Blocks), null);
             return _filling;
         }
     }
@@ -243,6 +243,17 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
     {
         lock (_gate)
             FlushUnderLock();
+    }
+
+    /// <summary>As <see cref="Flush"/>, but the calling thread writes the first turn, as far as the socket takes it. Not for an event loop.</summary>
+    internal void FlushHere()
+    {
+        lock (_gate)
+        {
+            if (!TryBeginWriteUnderLock())
+                return;
+        }
+        Write();
     }
 
     /// <summary>True: it is little, and the caller is to <see cref="Write"/> it, soon. False: it is sent without the caller, or there is nothing to send.</summary>
@@ -405,9 +416,7 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
                 continue;
             }
             await TurnAsync();
-            var bytes = batch.Gather(ref part, writers.Parts, out var buffer);
-            if (!bytes.IsEmpty)
-                await WriteInTurnAsync(bytes);
+            await WriteInTurnAsync(batch.Gather(ref part, writers.Parts, out var buffer));
             if (buffer is not null)
                 writers.Parts.Return(buffer); // not after a failure: the stream may hold it still
         }

@@ -7,7 +7,7 @@ namespace AdvoCache.Host.Connections;
 /// What leaves an outbox together, in order: bytes that were copied here, frames that other batches refer to as well, and deferred messages (docs/adr/0100).
 /// It is filled, sealed, written and cleared, by one thread at a time. Invariant: of shared frames, fewer than <see cref="SharedFrom"/> bytes in a row are ever copied here.
 /// </summary>
-internal sealed class OutboxBatch
+internal sealed class OutboxBatch(ArrayPool<byte> blocks)
 {
     /// <summary>Shared frames of so many bytes in a row stay where they are.</summary>
     internal const int SharedFrom = 8 * 1024;
@@ -17,32 +17,31 @@ internal sealed class OutboxBatch
 
     /// <summary>To copy so much costs less than another write.</summary>
     private const int GatheredBytes = 64 * 1024;
-    private const int FirstBytes = 4 * 1024;
-    private const int KeptBytes = 256 * 1024;
-    private const int KeptInserts = 256;
+    private const int KeptParts = 256;
 
-    private readonly List<Insert> _inserts = [];
-    private ArrayBufferWriter<byte> _copied = new(FirstBytes);
+    /// <summary>Behind them comes the run that is being copied, and behind that the tail.</summary>
+    private readonly List<Part> _parts = [];
+    private readonly CopyBuffer _copied = new(blocks);
 
     /// <summary>The shared frames that came last. The next ones may go on where these end.</summary>
     private ArraySegment<byte> _tail;
     private int _counted;
 
-    internal int CopiedBytes => _copied.WrittenCount;
+    internal int CopiedBytes { get; private set; }
 
     /// <summary>What it counts for among its outbox's waiting and deferred bytes until it is written.</summary>
     internal long WaitingBytes { get; set; }
     internal long DeferredBytes { get; set; }
 
-    internal bool IsEmpty => _tail.Count == 0 && CopiedBytes == 0 && _inserts.Count == 0;
+    internal bool IsEmpty => _tail.Count == 0 && CopiedBytes == 0 && _parts.Count == 0;
 
     /// <summary>Whether <see cref="Bytes"/> is all of it, once it is sealed.</summary>
-    internal bool IsOnePart => _inserts.Count == 0;
+    internal bool IsOnePart => _parts.Count == 0;
 
-    internal ReadOnlyMemory<byte> Bytes => _tail.Count > 0 ? _tail : _copied.WrittenMemory;
+    internal ReadOnlyMemory<byte> Bytes => _tail.Count > 0 ? _tail : _copied.Run;
 
-    /// <summary>How many parts it has once it is sealed, if not one. Some are empty.</summary>
-    internal int Parts => (2 * _inserts.Count) + (_inserts[^1].At < CopiedBytes ? 1 : 0);
+    /// <summary>How many parts it has once it is sealed, if not one.</summary>
+    internal int Parts => _parts.Count;
 
     /// <summary>The bytes for one write: a part, and those behind it that fit into <see cref="GatheredBytes"/> with it.</summary>
     /// <param name="part">Not a deferred message. Afterwards the first that is left.</param>
@@ -51,32 +50,30 @@ internal sealed class OutboxBatch
     internal ReadOnlyMemory<byte> Gather(ref int part, PartBuffers buffers, out ArrayBufferWriter<byte>? buffer)
     {
         buffer = null;
-        var bytes = BytesOf(part++);
-        for (; !bytes.IsEmpty && part < Parts && DeferredOf(part) is null && BytesOf(part) is var next && next.Length <= GatheredBytes - bytes.Length; part++)
+        ReadOnlyMemory<byte> bytes = _parts[part++].Bytes;
+        for (; part < Parts && _parts[part] is { Deferred: null, Bytes: var next } && next.Count <= GatheredBytes - bytes.Length; part++)
         {
-            if (next.IsEmpty)
-                continue;
             if (buffer is null)
             {
                 buffer = buffers.Get();
                 bytes.CopyTo(buffer.GetMemory(GatheredBytes));
                 buffer.Advance(bytes.Length);
             }
-            buffer.Write(next.Span);
+            buffer.Write(next);
             bytes = buffer.WrittenMemory;
         }
         return bytes;
     }
 
-    internal object? DeferredOf(int part) => int.IsOddInteger(part) ? _inserts[part / 2].Deferred : null;
+    internal object? DeferredOf(int part) => _parts[part].Deferred;
 
     /// <summary>Gives the arrays of the shared frames that it keeps, each time the next.</summary>
     internal byte[]? NextUncounted()
     {
-        while (_counted < _inserts.Count)
+        while (_counted < _parts.Count)
         {
-            if (_inserts[_counted++].Frames.Array is { } array)
-                return array;
+            if (_parts[_counted++] is { IsShared: true } part)
+                return part.Bytes.Array;
         }
         return null;
     }
@@ -84,13 +81,15 @@ internal sealed class OutboxBatch
     internal void CopyMessage(Opcode opcode, ReadOnlySpan<byte> payload)
     {
         EndTail();
-        _copied.Advance(FrameHeader.Frame(_copied.GetSpan(FrameHeader.MaxBytes + payload.Length), opcode, payload));
+        Span<byte> header = stackalloc byte[FrameHeader.MaxBytes];
+        Copy(header[..FrameHeader.Format(header, opcode, payload.Length)]);
+        Copy(payload);
     }
 
     internal void CopyFrames(ReadOnlySpan<byte> frames)
     {
         EndTail();
-        _copied.Write(frames);
+        Copy(frames);
     }
 
     /// <param name="frames">Nobody writes to them any more.</param>
@@ -109,36 +108,56 @@ internal sealed class OutboxBatch
     internal void Defer(object message)
     {
         EndTail();
-        _inserts.Add(new(CopiedBytes, default, message));
+        Add(new(Deferred: message));
     }
 
     /// <summary>Makes it ready to be written, until more is added.</summary>
     internal void Seal()
     {
-        if (CopiedBytes > 0 || _inserts.Count > 0)
+        if (CopiedBytes > 0 || _parts.Count > 0)
             EndTail();
+        if (_parts.Count > 0)
+            EndRun();
     }
 
+    /// <summary>When all of it is written. Not after a failure: the stream may hold a block still.</summary>
     internal void Clear()
     {
         _tail = default;
-        _inserts.Clear();
-        if (_inserts.Capacity > KeptInserts)
-            _inserts.Capacity = 0;
-        WaitingBytes = DeferredBytes = _counted = 0;
-        if (_copied.Capacity > KeptBytes)
-            _copied = new(FirstBytes);
-        else
-            _copied.ResetWrittenCount();
+        _parts.Clear();
+        if (_parts.Capacity > KeptParts)
+            _parts.Capacity = 0;
+        WaitingBytes = DeferredBytes = CopiedBytes = _counted = 0;
+        _copied.Clear();
     }
 
-    /// <summary>Runs of copied bytes and inserts take turns.</summary>
-    private ReadOnlyMemory<byte> BytesOf(int part)
+    private void Copy(ReadOnlySpan<byte> bytes)
     {
-        var insert = part / 2;
-        if (int.IsOddInteger(part))
-            return _inserts[insert].Frames;
-        return _copied.WrittenMemory[(insert > 0 ? _inserts[insert - 1].At : 0)..(insert < _inserts.Count ? _inserts[insert].At : CopiedBytes)];
+        CopiedBytes += bytes.Length;
+        while (bytes.Length > _copied.Room)
+        {
+            if (_copied.IsInBlock)
+            {
+                var fitting = _copied.Room;
+                _copied.Write(bytes[..fitting]);
+                bytes = bytes[fitting..];
+                EndRun();
+            }
+            _copied.Grow();
+        }
+        _copied.Write(bytes);
+    }
+
+    private void EndRun()
+    {
+        if (_copied.TakeRun() is { Count: > 0 } run)
+            _parts.Add(new(run));
+    }
+
+    private void Add(Part part)
+    {
+        EndRun();
+        _parts.Add(part);
     }
 
     private void EndTail()
@@ -146,12 +165,11 @@ internal sealed class OutboxBatch
         if (_tail.Count == 0)
             return;
         if (_tail.Count < (_counted > 0 ? SharedInBacklogFrom : SharedFrom))
-            _copied.Write(_tail);
+            Copy(_tail);
         else
-            _inserts.Add(new(CopiedBytes, _tail, null));
+            Add(new(_tail, IsShared: true));
         _tail = default;
     }
 
-    /// <summary>Shared frames or a deferred message, behind so many copied bytes.</summary>
-    private readonly record struct Insert(int At, ArraySegment<byte> Frames, object? Deferred);
+    private readonly record struct Part(ArraySegment<byte> Bytes = default, bool IsShared = false, object? Deferred = null);
 }

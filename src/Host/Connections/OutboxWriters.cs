@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Collections.Concurrent;
 
 namespace AdvoCache.Host.Connections;
@@ -19,6 +20,9 @@ internal sealed class OutboxWriters : IThreadPoolWorkItem
     private int _threads;
 
     internal PartBuffers Parts { get; } = new();
+
+    /// <summary>For each <see cref="CopyBuffer"/>. It keeps 16 MiB at most; the shared pool keeps too few for a burst.</summary>
+    internal ArrayPool<byte> Blocks { get; init; } = ArrayPool<byte>.Create(CopyBuffer.BlockBytes, maxArraysPerBucket: 256);
 
     internal void Write(Outbox outbox)
     {

@@ -5,8 +5,8 @@ using AdvoCache.Log;
 namespace AdvoCache.Host.Fanout;
 
 /// <summary>
-/// Asks all nodes to slow a sheet's writers while several of its many clients here are far behind. To apply a change is far less work than to send it to them all,
-/// so a tireless writer would have them cut off as too slow (docs/adr/0100). Invariant: one client alone slows nobody, and those who do not read not for long.
+/// Asks all nodes to slow a sheet's writers while several of its clients here are far behind. To apply a change is far less work than to send it to them all,
+/// so a tireless writer would have them cut off as too slow (docs/adr/0100, 0101). Invariant: one client alone slows nobody, and those who do not read not for long.
 /// </summary>
 internal sealed class Backpressure(TimeProvider time)
 {
@@ -14,7 +14,10 @@ internal sealed class Backpressure(TimeProvider time)
     internal const int LookEveryBytes = 256 * 1024;
 
     /// <summary>One client in so many may be far behind without slowing anybody.</summary>
-    private const int OneIn = SheetFeed.SharedAmong;
+    private const int OneIn = 16;
+
+    /// <summary>A few subscribers slow no larger sheet: its <see cref="WriterPace"/> falls with every client, subscribed or not.</summary>
+    private const int FewClients = 64;
 
     /// <summary>So often it asks.</summary>
     internal static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
@@ -28,10 +31,11 @@ internal sealed class Backpressure(TimeProvider time)
     private readonly Channel<(SheetFeed Feed, SheetNumber Sheet)> _busy = Channel.CreateUnbounded<(SheetFeed, SheetNumber)>();
     private readonly Dictionary<SheetFeed, Watch> _watched = [];
 
-    /// <summary>For the applier, when a change of so many bytes is in the feed.</summary>
-    internal void Told(SheetFeed feed, SheetNumber sheet, int bytes)
+    /// <summary>For the applier, when a change of so many bytes is in the feed of a sheet with so many clients on all nodes.</summary>
+    internal void Told(SheetFeed feed, SheetNumber sheet, int clients, int bytes)
     {
-        if (!feed.HasMany || (feed.BytesSinceLook += bytes) < LookEveryBytes)
+        var maySlow = feed.HasMany || (feed.Subscribers > 1 && clients <= FewClients);
+        if (!maySlow || (feed.BytesSinceLook += bytes) < LookEveryBytes)
             return;
         feed.BytesSinceLook = 0;
         _busy.Writer.TryWrite((feed, sheet));
@@ -64,7 +68,7 @@ internal sealed class Backpressure(TimeProvider time)
             var (behind, pieces) = feed.CountFarBehind();
             if (pieces != watch.Pieces)
                 (watch.Pieces, watch.MovedAt) = (pieces, now);
-            if (!feed.HasMany || behind <= feed.Subscribers / OneIn || time.GetElapsedTime(watch.BusyAt) >= QuietAfter)
+            if (behind <= Math.Max(1, feed.Subscribers / OneIn) || time.GetElapsedTime(watch.BusyAt) >= QuietAfter)
                 _watched.Remove(feed);
             else if (time.GetElapsedTime(watch.MovedAt) < Patience)
                 toSlow.Add(watch.Sheet);

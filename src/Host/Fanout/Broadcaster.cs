@@ -193,7 +193,7 @@ internal sealed class Broadcaster(ReplicaStream replicas, IdleIndex idle, Delive
         ChangeMessage.Write(message, new(happened.Kind, happened.Index, happened.Content));
         feed.Tell(message.WrittenSpan, sender);
         idle.Told(feed);
-        backpressure.Told(feed, happened.Sheet.Number, message.WrittenCount);
+        backpressure.Told(feed, happened.Sheet.Number, happened.Sheet.Collaborators, message.WrittenCount);
         deliveries.Add(feed);
     }
 

@@ -18,9 +18,6 @@ internal sealed class ReadGroup(int expected = 0) : IValueTaskSource<bool>
     /// <summary>The tokens by which it is awaited. It is never used again, so they need not tell its uses apart.</summary>
     private const short ShortRead = 0, LongRead = 1;
 
-    /// <summary>A crowd of reads waits in a line of its own: in the pool's, Raft's heartbeats would stand behind all of them (docs/adr/0098).</summary>
-    private static readonly TaskScheduler Line = new ConcurrentExclusiveSchedulerPair(TaskScheduler.Default, Environment.ProcessorCount, maxItemsPerTask: 8).ConcurrentScheduler;
-
     private readonly List<(EventLoop? Loop, Action<object?> GoOn, object? State)> _waiting = new(expected);
     private volatile bool _isAnswered;
     private bool _hasPassed;
@@ -69,7 +66,7 @@ internal sealed class ReadGroup(int expected = 0) : IValueTaskSource<bool>
         if (loop is not null && loop == EventLoop.Current)
             EventLoop.Later(goOn, state!);
         else if (isCrowd)
-            _ = Task.Factory.StartNew(goOn, state, CancellationToken.None, TaskCreationOptions.HideScheduler, Line);
+            _ = ReadScheduler.RunAsync(goOn, state);
         else
             ThreadPool.UnsafeQueueUserWorkItem(goOn, state, preferLocal: false);
     }

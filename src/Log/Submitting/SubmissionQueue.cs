@@ -27,6 +27,9 @@ internal sealed class SubmissionQueue
     private readonly TimeProvider _time;
     private readonly long _start;
     private readonly long _timeoutMs;
+
+    /// <summary>All parcels before it are sent, and none from it on. Either may be thousands.</summary>
+    private LinkedListNode<Parcel>? _firstUnsent;
     private ulong _lastRequest;
     private long _lastParcel;
     private int _pending;
@@ -76,11 +79,11 @@ internal sealed class SubmissionQueue
         {
             if (_window.IsFull)
                 return null;
-            for (var node = FirstUnsent(); node is not null; node = FirstUnsent())
+            while (_firstUnsent is { } node)
             {
                 if (node.Value.IsSettled)
                 {
-                    _parcels.Remove(node);
+                    Remove(node);
                     continue;
                 }
                 // What timed out before it was sent was answered as "did not happen": it must not be sent now.
@@ -88,6 +91,7 @@ internal sealed class SubmissionQueue
                     node.Value = node.Value.Remainder();
                 node.Value.Number = ++_lastParcel;
                 _window.Add(node.Value);
+                _firstUnsent = node.Next;
                 return node.Value;
             }
             return null;
@@ -103,10 +107,10 @@ internal sealed class SubmissionQueue
         lock (_gate)
         {
             _window.CutAfter(lastReceived);
-            for (var node = _parcels.First; node is not null; node = node.Next)
+            for (var node = _parcels.Last; node is not null; node = node.Previous)
             {
                 if (node.Value.IsSent && node.Value.Number > lastReceived)
-                    node.Value = node.Value.Remainder();
+                    (node.Value, _firstUnsent) = (node.Value.Remainder(), node);
             }
         }
         Work.Raise();
@@ -181,7 +185,7 @@ internal sealed class SubmissionQueue
                 }
                 // Nobody waits for it any more; without a leader nobody else would ever take it out.
                 if (parcel.IsSettled)
-                    _parcels.Remove(node);
+                    Remove(node);
                 node = next;
             }
         }
@@ -195,16 +199,15 @@ internal sealed class SubmissionQueue
         else
             spare = new(new(run));
         _parcels.AddLast(spare);
+        _firstUnsent ??= spare;
         return spare.Value;
     }
 
-    private LinkedListNode<Parcel>? FirstUnsent()
+    private void Remove(LinkedListNode<Parcel> node)
     {
-        // Unsent parcels stand at the end; there are few.
-        LinkedListNode<Parcel>? first = null;
-        for (var node = _parcels.Last; node is not null && !node.Value.IsSent; node = node.Previous)
-            first = node;
-        return first;
+        if (node == _firstUnsent)
+            _firstUnsent = node.Next;
+        _parcels.Remove(node);
     }
 
     private void Close(in Parcel.Settled settled)

@@ -87,7 +87,7 @@ public sealed class LongValueTests(OneNode one)
         Assert.InRange(await AllocatedBytes() - before, 0, (Reads - 1) * MoreThanSocketsTake);
     }
 
-    /// <summary>These are copied, but a few at a time into the same buffer.</summary>
+    /// <summary>These are copied, but a few at a time into the same blocks.</summary>
     [Fact]
     public async Task A_pipeline_of_values_that_are_not_quite_long_takes_less_memory_than_its_replies()
     {

@@ -16,14 +16,26 @@ public sealed class BackpressureTests
     public BackpressureTests() => _backpressure = new(_time);
 
     [Theory]
-    [InlineData(15, 15, false)]
+    [InlineData(1, 1, false)]
+    [InlineData(2, 1, false)]
+    [InlineData(2, 2, true)]
     [InlineData(16, 1, false)]
     [InlineData(16, 2, true)]
     [InlineData(160, 10, false)]
     [InlineData(160, 11, true)]
-    public void Writers_are_slowed_for_more_than_a_sixteenth_of_many(int clients, int behind, bool areSlowed)
+    public void Writers_are_slowed_for_more_than_one_and_more_than_a_sixteenth(int clients, int behind, bool areSlowed)
     {
         BusySheet(clients, behind);
+        Assert.Equal(areSlowed ? [Sheet] : [], _backpressure.Look());
+    }
+
+    [Theory]
+    [InlineData(15, 49, true)]
+    [InlineData(15, 50, false)]
+    [InlineData(16, 1000, true)]
+    public void A_few_subscribers_slow_no_large_sheet(int clients, int others, bool areSlowed)
+    {
+        BusySheet(clients, behind: clients, others);
         Assert.Equal(areSlowed ? [Sheet] : [], _backpressure.Look());
     }
 
@@ -64,13 +76,13 @@ public sealed class BackpressureTests
 
     private static void CatchUp(Outbox client) => ReadReplies.OfThisThread.Flush(client);
 
-    private Outbox[] BusySheet(int clients, int behind)
+    private Outbox[] BusySheet(int clients, int behind, int others = 0)
     {
         var feed = new SheetFeed();
         Outbox[] all = [.. Enumerable.Range(0, clients).Select(static _ => new FeedClient(LimitBytes).Outbox)];
         Array.ForEach(all, feed.Join);
         Array.ForEach(all[..behind], FallBehind);
-        _backpressure.Told(feed, Sheet, Backpressure.LookEveryBytes);
+        _backpressure.Told(feed, Sheet, clients + others, Backpressure.LookEveryBytes);
         return all;
     }
 }
