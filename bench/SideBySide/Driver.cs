@@ -93,8 +93,9 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
                 comparison.Crowded(new("get", 3, 1, 100) { Keys = 300 }, perSecond: 1_000, Requests[1]);
             if (works.Contains("deep"))
             {
-                comparison.Requests(DeepPipelines);
-                foreach (var pipelines in DeepPipelines)
+                RequestWork[] wanted = [.. DeepPipelines.Where(work => IsWanted(work.Name))];
+                comparison.Requests(wanted);
+                foreach (var pipelines in wanted)
                     comparison.Crowded(new("set", 3, 1, 100) { Keys = 300 }, perSecond: 100, pipelines);
             }
             if (works.Contains("busy"))

@@ -181,9 +181,9 @@ public sealed partial class CacheNode : IAsyncDisposable
     /// Queues a command for the log. False: too many wait already, or it is a session's and this node is cut off; the submission hears
     /// nothing then. Never ask for a session under the store's gate, nor with another lock held: the log's loop may go on here.
     /// </summary>
-    public bool TrySubmit<TCommand>(in TCommand command, SessionId by, Submission submission)
+    public bool TrySubmit<TCommand>(in TCommand command, SessionId by, Submission submission, Precedence precedence = default)
         where TCommand : struct, ICommand<TCommand>
-        => (by == SessionId.None || !IsCutOff) && _submissions.TrySubmit(command, by == SessionId.None ? Run : by.Node, by, submission);
+        => (by == SessionId.None || !IsCutOff) && _submissions.TrySubmit(command, by == SessionId.None ? Run : by.Node, by, submission, precedence);
 
     /// <summary>Queues a command and awaits its reply; null when no majority answered in time.</summary>
     public Task<Reply?> SubmitAsync<TCommand>(in TCommand command, SessionId by)

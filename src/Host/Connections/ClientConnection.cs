@@ -23,6 +23,9 @@ internal sealed class ClientConnection
     /// <summary>What a delete by prefix or suffix counts for beside its length: it looks at all keys of its sheet, and all tenants wait meanwhile.</summary>
     private const long ScanBytes = MaxBytesInFlight / 4;
 
+    /// <summary>What counts for more overtakes nobody.</summary>
+    private const int LongestSparseBytes = 8 * 1024;
+
     /// <summary>Messages that are taken one after the other before somebody else has a turn.</summary>
     private const int MaxMessagesAtOnce = 256;
 
@@ -57,6 +60,7 @@ internal sealed class ClientConnection
     /// <summary>The longest request since no write was on its way: a get behind it may find its value.</summary>
     private int _longestWrite;
     private long _arrivalsAtLastWrite;
+    private Submission? _lastSubmitted;
     private volatile bool _ending;
     private volatile bool _hasLeft;
     private volatile Departure? _departure;
@@ -121,8 +125,9 @@ internal sealed class ClientConnection
         finally
         {
             _hasLeft = true;
+            // It overtakes as the requests of those do who want its locks.
             if (ProposedSession != SessionId.None)
-                _services.Leave(ProposedSession, goodbye);
+                _services.Leave(ProposedSession, goodbye, new(IsSparse: Opened is not null, _lastSubmitted));
             _services.Broadcaster.Forget(this);
             await FinishAsync();
         }
@@ -327,10 +332,9 @@ internal sealed class ClientConnection
                 gets = new(this);
         }
         _writes.Enter(_reads.Count);
-        Interlocked.Add(ref _bytesInFlight, replyBytes);
         var command = _reads.ToCommand();
         gets.Swap(ref _reads);
-        if (Node.TrySubmit(command, ProposedSession, gets))
+        if (TrySubmitInOrder(command, gets, replyBytes))
             return true;
         gets.Swap(ref _reads);
         Finished(gets, _reads.Count);
@@ -354,11 +358,22 @@ internal sealed class ClientConnection
         _longestWrite = Math.Max(_longestWrite, _reader.Message.Length);
         _writes.Enter();
         _bytesOfStep += _reader.Message.Length;
-        Interlocked.Add(ref _bytesInFlight, _reader.Message.Length + (action is RequestAction.DeletePrefix or RequestAction.DeleteSuffix ? ScanBytes : 0));
-        if (Node.TrySubmit(command, ProposedSession, reply))
+        var bytes = _reader.Message.Length + (action is RequestAction.DeletePrefix or RequestAction.DeleteSuffix ? ScanBytes : 0);
+        if (TrySubmitInOrder(command, reply, bytes))
             return true;
         Finished(reply);
         return false;
+    }
+
+    /// <summary>Queues a command that counts for so many bytes, behind this connection's others.</summary>
+    private bool TrySubmitInOrder<TCommand>(in TCommand command, Submission submission, long bytes)
+        where TCommand : struct, ICommand<TCommand>
+    {
+        Interlocked.Add(ref _bytesInFlight, bytes);
+        if (!Node.TrySubmit(command, ProposedSession, submission, new(IsSparse: bytes <= LongestSparseBytes && _reader.CameWithLittle, _lastSubmitted)))
+            return false;
+        _lastSubmitted = submission;
+        return true;
     }
 
     private async ValueTask RefuseWriteAsync()

@@ -98,19 +98,19 @@ internal sealed class ConnectionServices
     internal SessionId NewSession() => new(Node.Run, (ulong)Interlocked.Increment(ref _lastSession));
 
     /// <summary>Takes a session off its sheet, as often as it takes: a sheet must not keep a collaborator that is gone.</summary>
-    internal void Leave(SessionId session, bool goodbye)
+    internal void Leave(SessionId session, bool goodbye, Precedence precedence)
     {
         Interlocked.Increment(ref _leaving);
-        new Leaving(this, session, goodbye ? 0 : (long)Settings.SheetLinger.TotalMilliseconds).Submit();
+        new Leaving(this, session, goodbye ? 0 : (long)Settings.SheetLinger.TotalMilliseconds, precedence).Submit();
     }
 
-    private sealed class Leaving(ConnectionServices services, SessionId session, long linger) : Submission
+    private sealed class Leaving(ConnectionServices services, SessionId session, long linger, Precedence precedence) : Submission
     {
         private static readonly TimeSpan RetryAfter = TimeSpan.FromMilliseconds(500);
 
         internal void Submit()
         {
-            if (!services.Node.TrySubmit(new CloseSession(linger), session, this))
+            if (!services.Node.TrySubmit(new CloseSession(linger), session, this, precedence))
                 SubmitLater();
         }
 

@@ -11,6 +11,9 @@ internal sealed class MessageReader(FrameReader frames)
     private const int MaxMessagesAside = 1024;
     private const long MaxBytesAside = 4 * 1024 * 1024;
 
+    /// <summary>About a dozen small requests.</summary>
+    private const int LittleElseBytes = 2 * 1024;
+
     private readonly Queue<byte[]> _aside = new();
     private byte[]? _current;
     private long _bytesAside;
@@ -21,6 +24,9 @@ internal sealed class MessageReader(FrameReader frames)
 
     /// <summary>See <see cref="FrameReader.Arrivals"/>.</summary>
     internal long Arrivals => frames.Arrivals;
+
+    /// <summary>Whether the message arrived with little else, unlike those of a bulk load.</summary>
+    internal bool CameWithLittle => frames.ArrivedBytes - Message.Length <= LittleElseBytes;
 
     /// <summary>The close code for a client that broke the protocol.</summary>
     internal ushort? Breach => frames.Breach;

@@ -1,8 +1,8 @@
 namespace AdvoCache.Host.Connections;
 
 /// <summary>
-/// How many writes a connection may have on their way: those that pipeline deeply share a budget in equal parts, since every other write of the node
-/// waits behind theirs (docs/adr/0096). One for a node; thread-safe.
+/// How many writes a connection may have on their way: those that pipeline deeply share a budget in equal parts, since other writes of the node
+/// wait behind theirs (docs/adr/0096). One for a node; thread-safe.
 /// </summary>
 internal sealed class WriteShare
 {

@@ -91,6 +91,9 @@ internal sealed class FrameReader : IDisposable
     /// <summary>How often something has arrived. A message that is given out without another arrival was here before what was done since the last one.</summary>
     internal long Arrivals { get; private set; }
 
+    /// <summary>How much arrived the last time.</summary>
+    internal int ArrivedBytes { get; private set; }
+
     /// <summary>What the client's close frame says; normal when it says nothing.</summary>
     internal ushort GoodbyeCode { get; private set; } = CloseCodes.Normal;
 
@@ -131,6 +134,7 @@ internal sealed class FrameReader : IDisposable
                     return Received.Gone;
                 _keepAlive.Heard();
                 Arrivals++;
+                ArrivedBytes = read;
                 if (isLargePart)
                     TookPart(read);
                 else

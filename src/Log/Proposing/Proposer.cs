@@ -9,7 +9,7 @@ namespace AdvoCache.Log;
 
 /// <summary>
 /// Turns what the cluster's clients ask for into log entries, on the leader, for one term. While an entry is on its way the next
-/// one fills up, so batches grow by themselves with the load. Invariant: parcels of one node enter the log in the order of submission.
+/// one fills up, so batches grow by themselves with the load. Invariant: parcels of one node enter the log in the order of its queue.
 /// </summary>
 internal sealed class Proposer(
     DurableLog log, Replication replication, long term, SubmissionQueue submissions, TouchedEntries touched, ClusterClock clock,

@@ -16,7 +16,7 @@ internal sealed class RaftSession : IDisposable
     internal const int MaxInFlight = 4;
 
     /// <summary>A message takes no more entries when it has so much.</summary>
-    private const int MaxMessageBytes = 256 * 1024;
+    internal const int MaxMessageBytes = 256 * 1024;
 
     private const int FrameBytes = 4096;
 

@@ -13,6 +13,10 @@ internal sealed class Parcel
     internal const int MaxCommands = 512;
     internal const int MaxBytes = 64 * 1024;
 
+    /// <summary>A full parcel still takes sparse commands while it has fewer than this, with fewer than <see cref="MaxSparseBytes"/>.</summary>
+    internal const int MaxSparseCommands = MaxCommands / 4;
+    internal const int MaxSparseBytes = MaxBytes / 4;
+
     /// <summary>What held one large command is not kept for many small ones.</summary>
     internal const int KeptBytes = 4 * MaxBytes;
 
@@ -20,6 +24,7 @@ internal sealed class Parcel
     private readonly List<Item> _items = new(4);
     private int _firstUnsettled;
     private int _unsettled;
+    private (int Commands, int Bytes) _sparse;
 
     internal Parcel(NodeRun run)
     {
@@ -56,7 +61,17 @@ internal sealed class Parcel
         _body.ResetWrittenCount();
         _items.Clear();
         _firstUnsettled = 0;
+        _sparse = default;
     }
+
+    /// <summary>Whether it is full and takes a sparse command all the same. Half of that room is kept until it is the next to be sent, for those who come then.</summary>
+    internal bool HasSparseRoom(bool isNext)
+    {
+        var part = isNext ? 1 : 2;
+        return IsFull && !IsSettled && _sparse.Commands < MaxSparseCommands / part && _sparse.Bytes < MaxSparseBytes / part;
+    }
+
+    internal void CountSparse(int bytes) => _sparse = (_sparse.Commands + 1, _sparse.Bytes + bytes);
 
     /// <summary>Adds a command; answers the bytes it takes.</summary>
     internal int Add<TCommand>(in TCommand command, SessionId by, Submission waiter, ulong request, long deadlineMs)
@@ -85,7 +100,7 @@ internal sealed class Parcel
     /// <summary>A parcel of what still waits, to be sent anew.</summary>
     internal Parcel Remainder()
     {
-        var rest = new Parcel(Run);
+        var rest = new Parcel(Run) { _sparse = _sparse };
         foreach (var item in _items)
         {
             if (item.Waiter is null)

@@ -6,14 +6,18 @@ namespace AdvoCache.Log;
 /// </summary>
 internal sealed class SendWindow
 {
-    /// <summary>Several times what a leader has on its way at once.</summary>
+    /// <summary>What the log brings back in one round trip, and a message more. The rest is better off here than at the leader, where nothing overtakes it (docs/adr/0102).</summary>
+    internal const int UsualBytes = (RaftSession.MaxInFlight + 1) * RaftSession.MaxMessageBytes;
+
+    /// <summary>So many large parcels may take more, up to <see cref="MaxBytes"/>.</summary>
+    internal const int MinParcels = 2 * Proposer.MaxEntriesInFlight;
     internal const int MaxBytes = 4 * 1024 * 1024;
 
     private Queue<(long Number, ulong LastRequest, int Bytes)> _sent = new();
     private long _bytes;
 
     /// <summary>Otherwise one more may be sent, however large.</summary>
-    internal bool IsFull => _bytes >= MaxBytes;
+    internal bool IsFull => _bytes >= (_sent.Count < MinParcels ? MaxBytes : UsualBytes);
 
     internal void Add(Parcel parcel)
     {

@@ -8,6 +8,9 @@ namespace AdvoCache.Log;
 /// </summary>
 public abstract class Submission
 {
+    /// <summary>Where it waits, until it is settled; the <see cref="SubmissionQueue"/>'s own note.</summary>
+    internal LinkedListNode<Parcel>? Place { get; set; }
+
     /// <summary>This node applied the command. Called by the applier, in log order, before anybody hears of the command's events.</summary>
     protected internal abstract void Applied(in Reply reply);
 

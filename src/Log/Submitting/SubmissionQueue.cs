@@ -5,14 +5,14 @@ namespace AdvoCache.Log;
 /// <summary>
 /// What this node's clients asked for and the log has not answered yet, in order. Filled by connections, emptied by the applier;
 /// in between the current route to the leader takes parcels from it.
-/// Invariant: request numbers grow along the queue, and a command is sent again only when it is certain that it never took effect.
+/// Invariant: request numbers grow along the queue, the commands of a session keep their order, and a command is sent again only when it is certain that it never took effect.
 /// </summary>
 internal sealed class SubmissionQueue
 {
     internal const int MaxPending = 256 * 1024;
     internal const long MaxPendingBytes = 256L * 1024 * 1024;
 
-    /// <summary>Four times the <see cref="SendWindow"/>: more makes nobody faster, and every write waits behind it (docs/adr/0098).</summary>
+    /// <summary>Four times the largest <see cref="SendWindow"/>: more makes nobody faster, and others wait behind it (docs/adr/0098).</summary>
     internal const long CongestedBytes = 16 * 1024 * 1024;
 
     /// <summary>More than this is copied by another thread than the socket's, which copies as much for many small commands.</summary>
@@ -50,8 +50,8 @@ internal sealed class SubmissionQueue
 
     internal long PendingBytes => Volatile.Read(ref _pendingBytes);
 
-    /// <summary>Puts a command at the end of the queue. False: there are too many already, and nothing was queued.</summary>
-    internal bool TrySubmit<TCommand>(in TCommand command, NodeRun run, SessionId by, Submission submission)
+    /// <summary>Queues a command. False: there are too many already, and nothing was queued.</summary>
+    internal bool TrySubmit<TCommand>(in TCommand command, NodeRun run, SessionId by, Submission submission, Precedence precedence = default)
         where TCommand : struct, ICommand<TCommand>
     {
         GoOn where;
@@ -59,10 +59,12 @@ internal sealed class SubmissionQueue
         {
             if (_pending >= MaxPending || _pendingBytes >= MaxPendingBytes)
                 return false;
-            var parcel = _parcels.Last?.Value;
-            if (parcel is null || parcel.IsSent || parcel.IsFull || parcel.Run != run)
-                parcel = AddParcel(run);
-            var bytes = parcel.Add(command, by, submission, ++_lastRequest, NowMs() + _timeoutMs);
+            var ahead = precedence.IsSparse ? PlaceAhead(run, precedence.Behind?.Place) : null;
+            var place = submission.Place = ahead ?? PlaceAtEnd(run);
+            var request = ahead is null ? ++_lastRequest : ahead.Value.LastRequest + 1;
+            var bytes = place.Value.Add(command, by, submission, request, NowMs() + _timeoutMs);
+            if (precedence.IsSparse)
+                place.Value.CountSparse(bytes);
             _pendingBytes += bytes;
             // A node's own commands may come from within the applier; a client's come from its socket.
             var isLone = ++_pending == 1 && by != SessionId.None;
@@ -150,7 +152,7 @@ internal sealed class SubmissionQueue
         }
         if (maySendAgain)
             Work.Raise();
-        // The log keeps the order of submission, so there are none; if there ever were, nobody may be left waiting.
+        // The log keeps the order of this queue, so there are none; if there ever were, nobody may be left waiting.
         passedOver?.ForEach(static waiter => waiter.Failed(maybe: true));
         return found;
     }
@@ -192,15 +194,30 @@ internal sealed class SubmissionQueue
         failed?.ForEach(static outcome => outcome.Waiter.Failed(outcome.Maybe));
     }
 
-    private Parcel AddParcel(NodeRun run)
+    /// <summary>The first parcel that a sparse command may join, or else the next; none if both are without room, or it is the last.</summary>
+    private LinkedListNode<Parcel>? PlaceAhead(NodeRun run, LinkedListNode<Parcel>? earliest)
     {
+        var first = earliest is { Value.IsSent: false } ? earliest : _firstUnsent;
+        return WithRoom(first) ?? WithRoom(first?.Next);
+
+        LinkedListNode<Parcel>? WithRoom(LinkedListNode<Parcel>? node)
+            => node is { Next: not null, Value: var parcel } && parcel.Run == run && parcel.HasSparseRoom(node == _firstUnsent) ? node : null;
+    }
+
+    private LinkedListNode<Parcel> PlaceAtEnd(NodeRun run)
+    {
+        var last = _parcels.Last;
+        if (last is { Value: { IsSent: false, IsFull: false } } && last.Value.Run == run)
+            return last;
+        if (last is { Value.IsFull: true })
+            _lastRequest += Parcel.MaxSparseCommands; // for those that may yet join it
         if (_spares.TryPop(out var spare))
             spare.Value.Reset(run);
         else
             spare = new(new(run));
         _parcels.AddLast(spare);
         _firstUnsent ??= spare;
-        return spare.Value;
+        return spare;
     }
 
     private void Remove(LinkedListNode<Parcel> node)
@@ -212,6 +229,7 @@ internal sealed class SubmissionQueue
 
     private void Close(in Parcel.Settled settled)
     {
+        settled.Waiter.Place = null;
         _pending--;
         _pendingBytes -= settled.Bytes;
     }

@@ -13,6 +13,7 @@ public sealed class SendWindowTests
     private readonly FakeTimeProvider _time = new();
     private readonly SubmissionQueue _queue;
     private readonly Waiter _waiting = new();
+    private readonly List<ulong> _sent = [];
 
     public SendWindowTests()
     {
@@ -37,7 +38,7 @@ public sealed class SendWindowTests
     public void What_comes_through_the_log_makes_room_though_nobody_waits_for_it(int applied)
     {
         Assert.Equal(0, Send());
-        Assert.Null(_queue.Settle((ulong)applied));
+        Assert.Null(_queue.Settle(_sent[applied - 1]));
         Assert.Equal(applied, Send());
     }
 
@@ -61,10 +62,23 @@ public sealed class SendWindowTests
         Assert.Equal(4, Send());
     }
 
-    private void Submit(int parcels, Waiter waiter)
+    [Theory]
+    [InlineData(64, 20)]
+    [InlineData(256, 8)]
+    public void Smaller_parcels_have_a_smaller_window(int kibibytes, int sent)
+    {
+        TimeOut();
+        _queue.TakeBack(0);
+        Submit(sent + 2, new(), kibibytes * 1024);
+        Assert.Equal(sent, Send());
+        _queue.Settle(_sent[^sent]);
+        Assert.Equal(1, Send());
+    }
+
+    private void Submit(int parcels, Waiter waiter, int bytes = SendWindow.MaxBytes / 4)
     {
         for (var i = 0; i < parcels; i++)
-            Assert.True(_queue.TrySubmit(new Set("k".Utf8(), new byte[SendWindow.MaxBytes / 4], 0), new(7), SessionId.None, waiter));
+            Assert.True(_queue.TrySubmit(new Set("k".Utf8(), new byte[bytes], 0), new(7), SessionId.None, waiter));
     }
 
     private void TimeOut()
@@ -79,9 +93,9 @@ public sealed class SendWindowTests
         if (_queue.Work.WaitAsync(CancellationToken.None) is not { IsCompleted: true } woken)
             return 0;
         woken.GetResult();
-        var sent = 0;
-        while (_queue.TakeUnsent() is not null)
-            sent++;
-        return sent;
+        var before = _sent.Count;
+        while (_queue.TakeUnsent() is { } parcel)
+            _sent.Add(parcel.LastRequest);
+        return _sent.Count - before;
     }
 }
