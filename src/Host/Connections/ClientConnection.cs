@@ -125,7 +125,7 @@ internal sealed class ClientConnection
         finally
         {
             _hasLeft = true;
-            // It overtakes as the requests of those do who want its locks.
+            // Sparse, or who asks for its locks next would overtake its end.
             if (ProposedSession != SessionId.None)
                 _services.Leave(ProposedSession, goodbye, new(IsSparse: Opened is not null, _lastSubmitted));
             _services.Broadcaster.Forget(this);
