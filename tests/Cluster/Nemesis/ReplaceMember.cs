@@ -6,6 +6,7 @@ using AdvoCache.Tests.Support;
 namespace AdvoCache.Tests.Cluster.Nemesis;
 
 /// <summary>A node dies for good. It is removed, added again, and joins empty; in each of these steps a node crashes or is cut off.</summary>
+/// <remarks>The cluster answers between the steps. Otherwise all three may start anew, and time stands longer than the judge of expiry allows (docs/adr/0085).</remarks>
 internal sealed class ReplaceMember() : Fault("member replaced")
 {
     private const double ChangeSeconds = 0.1;
@@ -50,11 +51,17 @@ internal sealed class ReplaceMember() : Fault("member replaced")
 
         async Task Join()
         {
+            await battle.WaitForAnswer();
             Directory.Delete(replaced.DataDirectory, recursive: true);
-            replaced.Start();
-            await battle.Until($"{replaced.Name} has started", async () => await replaced.Status() is not null);
+            await Start(replaced);
             await Upset(lab.Nodes, JoinSeconds);
             await battle.Recover();
+        }
+
+        Task Start(NodeProcess node)
+        {
+            node.Start();
+            return battle.Until($"{node.Name} has started", async () => await node.Status() is not null);
         }
 
         async Task Upset(IReadOnlyList<NodeProcess> candidates, double withinSeconds)
@@ -64,7 +71,7 @@ internal sealed class ReplaceMember() : Fault("member replaced")
             if (dice.OneOf(true, false))
             {
                 victim.Kill();
-                victim.Start();
+                await Start(victim);
                 return;
             }
             lab.CutOff(lab.HostOf(victim));
