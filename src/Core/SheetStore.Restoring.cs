@@ -6,6 +6,14 @@ public sealed partial class SheetStore
     internal bool TryRestoreSheet(Sheet sheet)
         => _sheetsByName.TryAdd(sheet.Name, sheet) && _sheetsByNumber.TryAdd(sheet.Number, sheet);
 
+    internal bool TryEndRestore(Sheet sheet)
+    {
+        if (!sheet.Entries.TryEndRestore())
+            return false;
+        SizeBytes += sheet.Entries.SizeBytes;
+        return true;
+    }
+
     internal bool TryRestoreSession(Session session)
     {
         session.Sheet.Sessions.AddLast(session.Place);

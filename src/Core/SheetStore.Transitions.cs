@@ -51,7 +51,9 @@ public sealed partial class SheetStore
     internal void Put(Sheet sheet, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, Moment end, SessionId by, bool jittered = false)
     {
         var entries = sheet.Entries;
+        SizeBytes -= entries.SizeBytes;
         var entry = entries.Put(key, value, CommandIndex);
+        SizeBytes += entries.SizeBytes;
         entries.EndAt(entry, end);
         sheet.LastChange = TakeIndex();
         _events.Add(new(EventKind.KeySet, sheet, sheet.LastChange, by, entry.Content, Jittered: jittered));
@@ -76,7 +78,9 @@ public sealed partial class SheetStore
     internal void RemoveEntry(in Entry entry, EventKind why, SessionId by)
     {
         var (sheet, key) = (entry.Sheet, entry.Content.KeyAlone);
+        SizeBytes -= sheet.Entries.SizeBytes;
         sheet.Entries.Remove(entry);
+        SizeBytes += sheet.Entries.SizeBytes;
         FollowFirstEnd(sheet);
         Record(why, sheet, by, key);
     }
@@ -84,14 +88,13 @@ public sealed partial class SheetStore
     /// <summary>Evicts the coldest entry of the largest sheet until all of them are that small, or <see cref="MaxExpiriesPerAdvance"/> are gone.</summary>
     internal void EvictTo(long bytes)
     {
-        var size = SizeBytes;
+        if (SizeBytes <= bytes)
+            return;
         var largest = new PriorityQueue<Sheet, (long, long)>(
             _sheetsByNumber.Values.Where(static sheet => sheet.Entries.Count > 0).Select(static sheet => (sheet, LargestFirst(sheet))));
-        for (var evicted = 0; size > bytes && evicted < MaxExpiriesPerAdvance && largest.TryDequeue(out var sheet, out _); evicted++)
+        for (var evicted = 0; SizeBytes > bytes && evicted < MaxExpiriesPerAdvance && largest.TryDequeue(out var sheet, out _); evicted++)
         {
-            size -= sheet.Entries.SizeBytes;
             RemoveEntry(sheet.Entries.Coldest, EventKind.KeyEvicted, SessionId.None);
-            size += sheet.Entries.SizeBytes;
             if (sheet.Entries.Count > 0)
                 largest.Enqueue(sheet, LargestFirst(sheet));
         }
@@ -107,7 +110,9 @@ public sealed partial class SheetStore
         var live = 0L;
         foreach (var slot in slots)
             live += sheet.Entries[slot].ExpiresAt > Now ? 1 : 0;
+        SizeBytes -= sheet.Entries.SizeBytes;
         sheet.Entries.Remove(slots);
+        SizeBytes += sheet.Entries.SizeBytes;
         FollowFirstEnd(sheet);
         return live;
     }
@@ -149,6 +154,7 @@ public sealed partial class SheetStore
             FreeLock(held);
         Expiry.Remove(sheet.FirstEnd);
         Expiry.Remove(sheet.Linger);
+        SizeBytes -= sheet.Entries.SizeBytes;
         _sheetsByName.Remove(sheet.Name);
         _sheetsByNumber.Remove(sheet.Number);
         Record(EventKind.SheetDropped, sheet, SessionId.None, sheet.Name);

@@ -89,19 +89,23 @@ public sealed partial class SheetStore
     public bool TryFindLive(Sheet sheet, ReadOnlySpan<byte> key, out Entry entry)
         => sheet.Entries.TryFind(key, out entry) && entry.ExpiresAt > Now;
 
-    /// <summary>What the entries of all sheets take in memory, see <see cref="LruMap.SizeBytes"/>. Looks at every sheet.</summary>
-    public long SizeBytes => _sheetsByNumber.Values.Sum(static sheet => sheet.Entries.SizeBytes);
+    /// <summary>What the entries of all sheets take in memory, see <see cref="LruMap.SizeBytes"/>.</summary>
+    public long SizeBytes { get; private set; }
 
-    /// <summary>How many entries all sheets have, and the bytes of their keys and values. Looks at every sheet.</summary>
-    public (long Entries, long Bytes) CountEntries()
+    /// <summary>In an order that is no part of the state.</summary>
+    public IEnumerable<Sheet> Sheets => _sheetsByNumber.Values;
+
+    /// <summary>How many entries all sheets have, the bytes of their keys and values, and their free slots. Looks at every sheet.</summary>
+    public (long Entries, long Bytes, long FreeSlots) CountEntries()
     {
-        var (entries, bytes) = (0L, 0L);
+        var (entries, bytes, free) = (0L, 0L, 0L);
         foreach (var sheet in _sheetsByNumber.Values)
         {
             entries += sheet.Entries.Count;
             bytes += sheet.Entries.Bytes;
+            free += sheet.Entries.FreeSlots.Count;
         }
-        return (entries, bytes);
+        return (entries, bytes, free);
     }
 
     /// <summary>The sheets in the order of their creation.</summary>

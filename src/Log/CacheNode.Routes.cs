@@ -57,7 +57,8 @@ public sealed partial class CacheNode
             await Task.Delay(LookAgainAfter, _time, changed);
             return;
         }
-        var proposer = new Proposer(_log, raft.Replication, term, _submissions, _touched, Clock, () => Run, _logger);
+        var memory = new MemoryLimit(() => _store.SizeBytes, _options.MaxDataBytes);
+        var proposer = new Proposer(_log, raft.Replication, term, _submissions, _touched, Clock, memory, () => Run, _logger);
         try
         {
             await proposer.BeginTermAsync(
@@ -73,7 +74,8 @@ public sealed partial class CacheNode
             [
                 proposer.RunAsync(ended.Token),
                 _eviction.RunAsync(ended.Token),
-                new MemoryLimit(this, _store, _time, _options.MaxDataBytes).RunAsync(ended.Token),
+                memory.RunAsync(this, _store.Grown, _time, ended.Token),
+                Shrinking.RunAsync(this, _time, ended.Token),
                 NodeWatch.RunAsync(this, _peers, leading, _options, _time, _logger, ended.Token),
                 DigestRounds.RunAsync(this, _store.Comparisons, _hasher, _options.DigestInterval, _time, ended.Token),
             ];

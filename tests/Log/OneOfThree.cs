@@ -68,7 +68,7 @@ internal sealed class OneOfThree : IAsyncDisposable
     internal LeaderTerm Lead(TimeSpan? patience = null, CancellationToken leadership = default)
     {
         var clock = new ClusterClock(TimeProvider.System);
-        var proposer = new Proposer(Log, Raft.Replication, Raft.Term, Submissions, new(), clock, static () => new(1), Quiet.Logger);
+        var proposer = new Proposer(Log, Raft.Replication, Raft.Term, Submissions, new(), clock, new(static () => 0, long.MaxValue), static () => new(1), Quiet.Logger);
         return new(Log, Raft.Replication, Raft.Term, firstEntry: 0, proposer, clock, new(), patience ?? TimeSpan.MaxValue, leadership);
     }
 

@@ -6,6 +6,12 @@ namespace AdvoCache.Core;
 /// </summary>
 public readonly record struct MakeRoom(long Bytes) : ICommand<MakeRoom>
 {
+    /// <summary>What one frees at least, unless less is enough.</summary>
+    public const int MinFreedBytes = SheetStore.MaxExpiriesPerAdvance * LruMap.BookkeepingBytes;
+
+    /// <summary>No command adds more bytes to the sheets than these and its own length.</summary>
+    public const int GrowthPerCommand = LruMap.BookkeepingBytes + Increment.MostDigits;
+
     public Reply Apply(SheetStore store, SessionId by)
     {
         store.EvictTo(Bytes);

@@ -35,7 +35,7 @@ public sealed class StateImageLoader
     /// <summary>The store, once the last block was added; null before.</summary>
     public SheetStore? Finish() => _ended ? _store : null;
 
-    private bool TryEndSheet() => _sheet is null || _sheet.Entries.TryEndRestore();
+    private bool TryEndSheet() => _sheet is null || _store.TryEndRestore(_sheet);
 
     private bool AddHeader(ref ByteReader reader)
     {

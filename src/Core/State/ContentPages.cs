@@ -134,16 +134,22 @@ internal sealed class ContentPages
         _firstFree = page;
     }
 
+    /// <summary>New records go to another page, so this one may be found sparse.</summary>
+    internal void CloseCurrent()
+    {
+        (var closed, _current) = (_current, 0);
+        NoteIfSparse(closed);
+    }
+
     private ContentPlace Take(int length)
     {
         if (length > MaxSharedBytes)
             return TakeFrom(AddPage(length), length);
         if (_pages[_current].Room < length)
         {
-            var full = _current;
+            CloseCurrent();
             // Of a small sheet the pages are small.
             _current = AddPage(Math.Max(length, (int)Math.Clamp(_liveBytes, FirstPageBytes, PageBytes)));
-            NoteIfSparse(full);
         }
         _liveBytes += length;
         return TakeFrom(_current, length);

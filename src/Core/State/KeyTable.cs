@@ -67,12 +67,16 @@ internal sealed class KeyTable(EntrySlots slots, ContentPages contents)
         }
     }
 
-    /// <summary>Has an empty table take the slots that are filled in. The buckets come first, so that no key is moved (docs/adr/0089). False: two have one key.</summary>
-    internal bool TryBuild(int expectedKeys)
+    /// <summary>Has an empty table take the slots that are filled in. The buckets come first, so that no key is moved (docs/adr/0089).</summary>
+    internal void Build(int expectedKeys)
     {
         while (_buckets.Count < expectedKeys)
             AddBucket();
         Rebuild();
+    }
+
+    internal bool HasEachKeyOnce()
+    {
         for (var slot = 0; slot < slots.Count; slot++)
         {
             if (!slots[slot].Content.IsNone && ComesAgainInBucket(slots[slot]))

@@ -1,14 +1,14 @@
 namespace AdvoCache.Core;
 
 /// <summary>The order in which the entries of a sheet were used last: a doubly linked list through their slots, every step of it O(1).</summary>
-internal sealed class LruList(EntrySlots slots)
+internal sealed class LruList(EntrySlots slots, long heatings)
 {
     internal int Hottest { get; private set; } = EntrySlot.None;
 
     internal int Coldest { get; private set; } = EntrySlot.None;
 
     /// <summary>Grows whenever an entry becomes the hottest that was not. No part of the state.</summary>
-    internal long Heatings { get; private set; }
+    internal long Heatings { get; private set; } = heatings;
 
     /// <summary>Makes the slot the hottest.</summary>
     internal void Heat(int slot)

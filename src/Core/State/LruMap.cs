@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Diagnostics.CodeAnalysis;
 
 namespace AdvoCache.Core;
 
@@ -9,7 +10,7 @@ namespace AdvoCache.Core;
 public sealed class LruMap : IEntrySlots
 {
     /// <summary>Of an entry. A part of <see cref="MakeRoom"/>, so the same in all builds.</summary>
-    private const int BookkeepingBytes = 64;
+    internal const int BookkeepingBytes = 64;
 
     private const int SparseSlotsPerEntry = 8;
     private const int None = EntrySlot.None;
@@ -17,12 +18,12 @@ public sealed class LruMap : IEntrySlots
     /// <summary>A sweep passes about so many slots in the time that it takes to remove one entry by itself.</summary>
     private const int SweptSlotsPerRemoval = 5;
 
-    private readonly EntrySlots _slots = new();
     private readonly ContentPages _contents = new();
-    private readonly KeyTable _byKey;
-    private readonly LruList _byUse;
-    private readonly EndOrder _ends;
-    private readonly List<int> _freeSlots = [];
+    private EntrySlots _slots;
+    private KeyTable _byKey;
+    private LruList _byUse;
+    private EndOrder _ends;
+    private List<int> _freeSlots;
     private Loan? _lent;
 
     /// <summary>What was set up to here counts as lent for good, because it was lent again before it was returned.</summary>
@@ -31,9 +32,7 @@ public sealed class LruMap : IEntrySlots
     internal LruMap(Sheet sheet)
     {
         Sheet = sheet;
-        _byKey = new(_slots, _contents);
-        _byUse = new(_slots);
-        _ends = new(_slots);
+        BeginTables(orderStamp: 0);
     }
 
     public Sheet Sheet { get; }
@@ -58,12 +57,12 @@ public sealed class LruMap : IEntrySlots
     internal Entry Coldest => EntryAt(_byUse.Coldest);
 
     /// <summary>Slots that were used and are free again, in the order in which they will be reused (last first). Part of the state.</summary>
-    internal IReadOnlyList<int> FreeSlots => _freeSlots;
+    public IReadOnlyList<int> FreeSlots => _freeSlots;
 
     internal int SlotCount => _slots.Count;
 
     /// <summary>Whether so many slots are free that a look at each costs more time or memory than following the order of use.</summary>
-    internal bool IsSparse => Count < SlotCount / SparseSlotsPerEntry;
+    public bool IsSparse => Count < SlotCount / SparseSlotsPerEntry;
 
     internal int HottestSlot => _byUse.Hottest;
 
@@ -159,6 +158,23 @@ public sealed class LruMap : IEntrySlots
             RemoveEach(slots);
     }
 
+    /// <summary>Moves the entries to new tables without free slots, the hottest to the first. Copies under way keep the old ones.</summary>
+    internal void Shrink()
+    {
+        var (former, hottest) = (_slots, HottestSlot);
+        BeginTables(OrderStamp);
+        for (var from = hottest; from != None; from = former[from].Colder)
+        {
+            var slot = _slots.Add();
+            _slots.Change(slot) = former[from] with { Earlier = EndOrder.NotQueued, Later = HeapPlace.Outside };
+            _byUse.LinkAsColdest(slot);
+            EndAt(EntryAt(slot), former[from].ExpiresAt);
+        }
+        _byKey.Build(SlotCount);
+        _contents.CloseCurrent();
+        EmptySparsePages();
+    }
+
     /// <summary>Puts back what a state image holds: entries hottest first, in their slots, then the free slots in order. False: it cannot be.</summary>
     internal bool TryRestore(int slot, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, LogIndex version, Moment expiresAt)
     {
@@ -186,7 +202,18 @@ public sealed class LruMap : IEntrySlots
     internal bool TryEndRestore()
     {
         var used = SlotCount - _freeSlots.Count;
-        return _byKey.TryBuild(used) && Count == used;
+        _byKey.Build(used);
+        return Count == used && _byKey.HasEachKeyOnce();
+    }
+
+    [MemberNotNull(nameof(_slots), nameof(_byKey), nameof(_byUse), nameof(_ends), nameof(_freeSlots))]
+    private void BeginTables(long orderStamp)
+    {
+        _slots = new();
+        _byKey = new(_slots, _contents);
+        _byUse = new(_slots, orderStamp);
+        _ends = new(_slots);
+        _freeSlots = [];
     }
 
     /// <summary>While restoring: whether the slot was neither filled nor listed as free; a free one is marked as not queued.</summary>

@@ -13,7 +13,7 @@ namespace AdvoCache.Log;
 /// </summary>
 internal sealed class ReplicatedStore : IEntryApplier, ICommandObserver
 {
-    private const int GrowthBytes = 4 * 1024 * 1024;
+    internal const int GrowthBytes = 4 * 1024 * 1024;
 
     private readonly SubmissionQueue _submissions;
     private readonly SnapshotStore _snapshots;
@@ -25,6 +25,7 @@ internal sealed class ReplicatedStore : IEntryApplier, ICommandObserver
     private SheetStore _store = new();
     private long _appliedEntry;
     private long _growthBytes;
+    private long _sizeBytes;
     private (long Entry, long Term) _reaches;
     private LogIndex _membersVersion;
     private long _wakeBeforeMs;
@@ -61,10 +62,13 @@ internal sealed class ReplicatedStore : IEntryApplier, ICommandObserver
     /// <summary>The Raft index of the last entry that went through the store.</summary>
     internal long AppliedEntry => Volatile.Read(ref _appliedEntry);
 
+    /// <summary><see cref="SheetStore.SizeBytes"/> behind that entry, for who cannot wait at the gate.</summary>
+    internal long SizeBytes => Volatile.Read(ref _sizeBytes);
+
     /// <summary>Raised when something comes due before <see cref="WakeBefore"/>.</summary>
     internal Signal DueSooner { get; } = new();
 
-    /// <summary>Raised each time that entries of <see cref="GrowthBytes"/> were applied: the state cannot have grown by much more since.</summary>
+    /// <summary>Raised each time that entries of <see cref="GrowthBytes"/> were applied.</summary>
     internal Signal Grown { get; } = new();
 
     /// <summary>When the expiry loop means to look again, in cluster time.</summary>
@@ -257,6 +261,7 @@ internal sealed class ReplicatedStore : IEntryApplier, ICommandObserver
 
     private void Advance(long entry)
     {
+        Volatile.Write(ref _sizeBytes, _store.SizeBytes);
         Volatile.Write(ref _appliedEntry, entry);
         _waiters.Release(entry);
         if (_store.Expiry.NextDue < WakeBefore)

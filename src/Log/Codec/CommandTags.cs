@@ -37,6 +37,7 @@ public static class CommandTags
         new Row<TouchKeys>(25, isShort: true),
         new Row<ReopenSheet>(26),
         new Row<SlowWriters>(27, isShort: true),
+        new Row<ShrinkSheet>(28),
     ];
 
     private static readonly Row?[] ByTag = Index();

@@ -260,6 +260,19 @@ internal sealed class DurableLog : IAsyncDisposable
         }
     }
 
+    /// <summary>Whether more than so many bytes are committed and not applied, the last entry of them aside.</summary>
+    internal bool HasUnappliedOver(long bytes)
+    {
+        if (LastCommittedEntryIndex <= LastAppliedEntryIndex + 1)
+            return false;
+        lock (_gate)
+        {
+            // A snapshot that is being installed may have taken their place.
+            var (next, last) = (Math.Max(LastAppliedEntryIndex + 1, _entries.First), LastCommittedEntryIndex);
+            return next < last && _entries.BytesBetween(next, last) > bytes;
+        }
+    }
+
     /// <summary>Whether the log has that entry with that term.</summary>
     internal bool IsOfTerm(long index, long term)
     {

@@ -67,6 +67,15 @@ internal sealed class SegmentedLog
     /// <summary>The term of an entry that it holds, or of the last one before <see cref="First"/> if that is known.</summary>
     internal long TermOf(long index) => index < First ? _baseTerm : _slots[SlotOf(index)].Term;
 
+    /// <summary>Of the records from one entry up to another, without that. It holds both.</summary>
+    internal long BytesBetween(long first, long end)
+    {
+        long bytes = _slots[SlotOf(end)].Offset - _slots[SlotOf(first)].Offset;
+        for (var (segment, last) = (SegmentOf(first), SegmentOf(end)); segment < last; segment++)
+            bytes += _segments[segment].Length;
+        return bytes;
+    }
+
     /// <summary>Adds an entry behind <see cref="Last"/>, in memory; <see cref="WriteOut"/> is to follow.</summary>
     /// <param name="term">Of the entry.</param>
     /// <param name="payload">Is copied.</param>

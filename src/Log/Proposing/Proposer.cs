@@ -13,7 +13,7 @@ namespace AdvoCache.Log;
 /// </summary>
 internal sealed class Proposer(
     DurableLog log, Replication replication, long term, SubmissionQueue submissions, TouchedEntries touched, ClusterClock clock,
-    Func<NodeRun> run, ILogger logger)
+    MemoryLimit memory, Func<NodeRun> run, ILogger logger)
 {
     /// <summary>Entries on their way at once. Nearby there is mostly one; what waits beyond these is still known not to have happened when its time is over.</summary>
     internal const int MaxEntriesInFlight = 4;
@@ -155,10 +155,14 @@ internal sealed class Proposer(
             // Until it is full, or nothing waits.
         }
         isFull = commands >= MaxCommandsPerEntry || entry.WrittenCount >= MaxEntryBytes;
-        if (commands > 0 || _touches.WrittenCount > 0)
-            return true;
-        entry.ResetWrittenCount();
-        return false;
+        if (commands == 0 && _touches.WrittenCount == 0)
+        {
+            entry.ResetWrittenCount();
+            return false;
+        }
+        for (var orders = memory.OrdersFor(entry.WrittenCount, commands); orders > 0; orders--)
+            AddCommand(entry, memory.Order);
+        return true;
     }
 
     /// <summary>

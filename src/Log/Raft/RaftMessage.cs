@@ -117,14 +117,14 @@ internal enum RaftOutcome : byte
     /// <summary>The entries belong here, but cannot be taken at this moment.</summary>
     NotNow,
 
-    /// <summary>No answer yet: a large message is arriving, or the medium is slow.</summary>
+    /// <summary>No answer yet: a large message is arriving, or the medium or the applier is slow.</summary>
     Wait,
 }
 
 /// <summary>An answer: outcome:1 term:8 index:8.</summary>
 /// <param name="Outcome">Of the request.</param>
 /// <param name="Term">The answering node's.</param>
-/// <param name="Index">Up to which the answering node has what the leader has; if it did not accept, its last entry. While it has the leader wait: the entry that is being synced, or 0.</param>
+/// <param name="Index">Up to which the answering node has what the leader has; if it did not accept, its last entry. While it has the leader wait: the entry that is being synced or applied, or 0.</param>
 internal readonly record struct RaftAnswer(RaftOutcome Outcome, long Term, long Index)
 {
     internal const int Bytes = RaftConnection.LengthBytes + 1 + 8 + 8;

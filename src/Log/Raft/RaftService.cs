@@ -31,6 +31,9 @@ internal sealed class RaftService(RaftNode raft, DurableLog log, string from, Ra
     /// <summary>Entries that came together are synced together. Answers keep the order of what was asked.</summary>
     private readonly Queue<Taken> _taken = new();
 
+    /// <summary>With more it takes no entries: a node that applies more slowly than the leader would fill its volume (docs/adr/0105).</summary>
+    internal int MaxUnappliedBytes { get; init; } = 128 * 1024 * 1024;
+
     private long SilentMs => Environment.TickCount64 - _heardAt;
 
     internal void Run()
@@ -87,10 +90,24 @@ internal sealed class RaftService(RaftNode raft, DurableLog log, string from, Ra
         }
     }
 
+    /// <summary>To the leader this is a slow medium.</summary>
+    private void WaitForApplier()
+    {
+        while (log.HasUnappliedOver(MaxUnappliedBytes))
+        {
+            AnswerTaken();
+            var next = Math.Min(log.LastAppliedEntryIndex + 1, log.LastCommittedEntryIndex); // it may be through by now
+            SayWait(syncing: next);
+            WaitFor(log.WaitForApplyAsync(next, connection.Closed), next);
+        }
+    }
+
     private Taken Take(in RaftMessage message, ReadOnlySpan<byte> entries)
     {
         if (message.Term != _leaderTerm && !TryHear(message.Term, out var term))
             return new(new(RaftOutcome.Refused, term, log.LastEntryIndex), Task.CompletedTask, Committed: 0);
+        if (!entries.IsEmpty)
+            WaitForApplier();
         try
         {
             return log.TryFollow(message, entries, out var last, out var synced)
@@ -128,15 +145,20 @@ internal sealed class RaftService(RaftNode raft, DurableLog log, string from, Ra
     {
         try
         {
-            while (!synced.IsCompleted && Task.WaitAny([synced], SayWaitEveryMs) < 0)
-                SayWait(syncing: last);
-            synced.GetAwaiter().GetResult();
+            WaitFor(synced, last);
             return true;
         }
         catch (Exception failed) when (failed is IOException or OperationCanceledException)
         {
             return false;
         }
+    }
+
+    private void WaitFor(Task work, long entry)
+    {
+        while (!work.IsCompleted && Task.WaitAny([work], SayWaitEveryMs) < 0)
+            SayWait(syncing: entry);
+        work.GetAwaiter().GetResult();
     }
 
     private RaftAnswer Missed(RaftOutcome outcome) => new(outcome, log.Promises.Term, log.LastEntryIndex);

@@ -48,7 +48,8 @@ internal sealed class StepDraw
         Maker(1, static draw => new NameCluster(new((ulong)draw._random.Next(3)), draw.OneIn(2) ? draw._store.ClusterId : default)),
         Maker(1, static draw => new CompareDigests(new(draw._random.Next(-1, 20)), draw._random.Next(4) * 200L)),
         Maker(1, static draw => new ReportDigest(draw._random.Next(100), draw.Pick(Nodes).Utf8(), StateSlice.Form, draw.Key())),
-        Maker(1, static draw => new SlowWriters(new(draw._random.Next(20)))),
+        Maker(1, static draw => new SlowWriters(draw.AnySheet())),
+        Maker(4, static draw => new ShrinkSheet(draw.AnySheet())),
     ];
 
     private static readonly int AllWeights = Makers.Sum(static maker => maker.Weight);
@@ -125,6 +126,8 @@ internal sealed class StepDraw
             session = new(AnyRun(), (ulong)_random.Next(1, SessionsANode + 1));
         return OneIn(50) ? default : session;
     }
+
+    private SheetNumber AnySheet() => _store.TryFindSheet(Pick(Sheets).Utf8(), out var sheet) ? sheet.Number : new(_random.Next(20));
 
     private OpenSheet AnyOpen() => new(Pick(Sheets).Utf8(), OneIn(20) ? "other"u8.ToArray() : "hash"u8.ToArray(), _random.Next(1, 9));
 

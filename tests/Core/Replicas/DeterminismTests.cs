@@ -57,6 +57,7 @@ public sealed class DeterminismTests
             Assert.Equal(Images.Take(whole.ToCompare), Images.Take(restored.ToCompare));
             Assert.Equal(whole.DigestReport, restored.DigestReport);
             Assert.Equal(StateDigest.Of(whole), StateDigest.Of(restored));
+            Assert.All([whole, restored], static store => Assert.Equal(store.Sheets.Sum(static sheet => sheet.Entries.SizeBytes), store.SizeBytes));
             whole.ClearEvents();
         }
     }

@@ -38,6 +38,7 @@ public sealed class CommandTagTests
         [typeof(TouchKeys)] = 25,
         [typeof(ReopenSheet)] = 26,
         [typeof(SlowWriters)] = 27,
+        [typeof(ShrinkSheet)] = 28,
     };
 
     private static IEnumerable<Type> AllCommands

@@ -76,7 +76,7 @@ public sealed class EntryTests
         }
         Assert.True(EntryReader.TryApply(Entries.Of(new(3), parcel), store, answers));
         Assert.Equal(Enumerable.Range(1, Commands).Select(static request => ((ulong)request, true)), answers.Heard.Select(heard => (heard.Request, heard.Reply.Succeeded)));
-        Assert.Equal((10, 50), store.CountEntries());
+        Assert.Equal((10, 50, 0), store.CountEntries());
     }
 
     [Fact]

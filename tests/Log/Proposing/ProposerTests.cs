@@ -99,5 +99,5 @@ public sealed class ProposerTests
     }
 
     private static Proposer Propose(OneOfThree node, SubmissionQueue submissions)
-        => new(node.Log, node.Raft.Replication, 0, submissions, new(), new(TimeProvider.System), static () => new(1), Quiet.Logger);
+        => new(node.Log, node.Raft.Replication, 0, submissions, new(), new(TimeProvider.System), new(static () => 0, long.MaxValue), static () => new(1), Quiet.Logger);
 }

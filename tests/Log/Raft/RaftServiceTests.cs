@@ -8,6 +8,8 @@ namespace AdvoCache.Tests.Log.Raft;
 /// <summary>A follower's answers to a leader, which these tests play, over a real socket.</summary>
 public sealed class RaftServiceTests : IAsyncLifetime
 {
+    private const int MaxUnappliedBytes = 3 * SegmentedLog.SegmentBytes / 2;
+
     private OneOfThree _node = null!;
     private RaftConnection _leader = null!;
     private Thread _service = null!;
@@ -19,7 +21,7 @@ public sealed class RaftServiceTests : IAsyncLifetime
         _node = await OneOfThree.OpenAsync(onDisk: true);
         await _node.Raft.SetVotersAsync(_node.Members.Table);
         (_leader, var follower) = ConnectedPair.Open();
-        var service = new RaftService(_node.Raft, _node.Log, "n2", follower);
+        var service = new RaftService(_node.Raft, _node.Log, "n2", follower) { MaxUnappliedBytes = MaxUnappliedBytes };
         _service = new(service.Run);
         _service.Start();
     }
@@ -83,6 +85,34 @@ public sealed class RaftServiceTests : IAsyncLifetime
         Assert.Equal(0, _node.Log.LastCommittedEntryIndex);
         _node.LetSync();
         await Eventually.Until("both are applied", () => _node.Log.LastAppliedEntryIndex == 2);
+    }
+
+    [Fact]
+    public async Task It_takes_no_more_entries_while_too_much_waits_to_be_applied()
+    {
+        const long Term = 1_000;
+        const int Taken = 17;
+        var parcel = new Parcel(new(1));
+        parcel.Add(new Set("k"u8.ToArray(), new byte[MaxUnappliedBytes / (Taken - 1)], 1), SessionId.None, new Unawaited(), request: 1, deadlineMs: 0);
+        var entry = Codec.Entries.Of(new Moment(1), parcel);
+
+        var lastWhileHeld = await _node.Log.BetweenEntriesAsync(() =>
+        {
+            for (var after = 0; after < Taken; after++)
+            {
+                _leader.Send(Frame(new(RaftRequest.Append, Term, after, after == 0 ? 0 : Term, Committed: after + 1), entry));
+                Assert.Equal((RaftOutcome.Accepted, after + 1), Hear());
+            }
+            _leader.Send(Frame(new(RaftRequest.Append, Term, Taken, Term, Committed: 0)));
+            Assert.Equal((RaftOutcome.Accepted, Taken), Hear());
+            _leader.Send(Append(Term, after: Taken, Term));
+            Assert.True(_leader.TryRead(out var frame));
+            Assert.Equal(RaftOutcome.Wait, RaftAnswer.Read(frame.Span).Outcome);
+            return _node.Log.LastEntryIndex;
+        });
+
+        Assert.Equal(Taken, lastWhileHeld);
+        Assert.Equal((RaftOutcome.Accepted, Taken + 1), Hear());
     }
 
     /// <summary>Or the node would stand for election under a leader that has nothing to say but its heartbeats.</summary>
