@@ -12,10 +12,26 @@ public sealed class ReadTurnTests(ThreeNodes three)
     [Theory]
     [InlineData("stale")]
     [InlineData("linearizable")]
-    public Task Each_tenant_gets_its_own_values_in_their_order(string consistency) => Task.WhenAll(Enumerable.Range(0, 16).Select(async tenant =>
+    public async Task Each_tenant_gets_its_own_values_in_their_order(string consistency)
+    {
+        List<RawWebSocket> clients = [];
+        try
+        {
+            // In turn, or the last open would wait for the hashes of all others.
+            while (clients.Count < 16)
+                clients.Add(await RawWebSocket.Open(three.Nodes[0], Fresh.Sheet(), Fresh.Password));
+            await Task.WhenAll(clients.Select((client, tenant) => GetsItsOwn(client, tenant, consistency)));
+        }
+        finally
+        {
+            foreach (var client in clients)
+                await client.DisposeAsync();
+        }
+    }
+
+    private static async Task GetsItsOwn(RawWebSocket client, int tenant, string consistency)
     {
         var value = new string((char)('a' + tenant), 200 + (tenant * tenant * 100));
-        await using var client = await RawWebSocket.Open(three.Nodes[0], Fresh.Sheet(), Fresh.Password);
         await client.SendText(JsonSerializer.Serialize(new { action = "set", key = "k", value }));
         Assert.True((await client.Receive()).Json().Succeeded());
 
@@ -26,5 +42,5 @@ public sealed class ReadTurnTests(ThreeNodes three)
             var reply = (await client.Receive()).Json();
             Assert.Equal((id, value), (reply.GetProperty("id").GetInt32(), reply.Text("value")));
         }
-    }));
+    }
 }
