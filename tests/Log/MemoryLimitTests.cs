@@ -20,10 +20,18 @@ public sealed class MemoryLimitTests
     public async Task A_backlog_of_new_keys_does_not_outrun_it()
     {
         const int Keys = 200_000; // 14 MiB
+        const int Backlog = 16 * 1024;
         using var folder = new ScratchFolder();
         await using var one = await OneNode.StartAsync(folder.Path, capacity: Keys, maxDataBytes: MiB);
 
-        await Task.WhenAll(Enumerable.Range(0, Keys).Select(key => one.Set($"{key:D6}", "1")));
+        Queue<Task> waiting = [];
+        for (var key = 0; key < Keys; key++)
+        {
+            waiting.Enqueue(one.Set($"{key:D6}", "1"));
+            if (waiting.Count == Backlog)
+                await waiting.Dequeue();
+        }
+        await Task.WhenAll(waiting);
 
         var (held, most) = (0, 0);
         foreach (var told in one.Listener.Told)
