@@ -71,8 +71,15 @@ internal sealed class EndOrder(EntrySlots slots)
     /// <summary>Makes them neighbours in the queue; none stands for either end of it.</summary>
     private void Join(int earlier, int later)
     {
-        (earlier == None ? ref _head : ref slots.Change(earlier).Later) = later;
-        (later == None ? ref _tail : ref slots.Change(later).Earlier) = earlier;
+        // A conditional reference would be checked for null with a read of the slot's start, which may lie in another cache line.
+        if (earlier == None)
+            _head = later;
+        else
+            slots.Change(earlier).Later = later;
+        if (later == None)
+            _tail = earlier;
+        else
+            slots.Change(later).Earlier = earlier;
     }
 
     private bool ComesBefore(int one, int other) => new ByEnd(slots).ComesBefore(one, other);

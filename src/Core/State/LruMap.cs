@@ -297,7 +297,13 @@ public sealed class LruMap : IEntrySlots
         _slots.Change(slot) = default;
     }
 
-    private bool IsLent(LogIndex version) => version <= _lentForGood || (_lent is { IsReturned: false } && version <= _lent.UpTo);
+    private bool IsLent(LogIndex version)
+    {
+        // Or each set would wait for memory to learn it again.
+        if (_lent is { IsReturned: true })
+            _lent = null;
+        return version <= _lentForGood || (_lent is not null && version <= _lent.UpTo);
+    }
 
     /// <summary>Moves what is left in pages that have too little in them. To be called when records were given up and no slot has them any more.</summary>
     private void EmptySparsePages()

@@ -135,20 +135,19 @@ public sealed class ChangeHistory
         var trail = _trails[number]!;
         var (block, offset) = _blocks.Add(change.Content.Key, change.Content.Value);
         var at = _slots.Take();
-        _slots[at] = new()
-        {
-            Index = change.Index,
-            Kind = change.Kind,
-            Trail = number,
-            Block = block,
-            Offset = offset,
-            KeyLength = change.Content.Key.Length,
-            ValueLength = change.Content.HasValue ? change.Content.Value.Length : -1,
-            Older = _newest,
-            Newer = SlotPool.None,
-            OlderOfSheet = trail.Newest,
-            NewerOfSheet = SlotPool.None,
-        };
+        // In place: the copy of a whole struct waits until key and value have reached the cache.
+        ref var slot = ref _slots[at];
+        slot.Index = change.Index;
+        slot.Kind = change.Kind;
+        slot.Trail = number;
+        slot.Block = block;
+        slot.Offset = offset;
+        slot.KeyLength = change.Content.Key.Length;
+        slot.ValueLength = change.Content.HasValue ? change.Content.Value.Length : -1;
+        slot.Older = _newest;
+        slot.Newer = SlotPool.None;
+        slot.OlderOfSheet = trail.Newest;
+        slot.NewerOfSheet = SlotPool.None;
         if (_newest == SlotPool.None)
             _oldest = at;
         else
@@ -161,11 +160,11 @@ public sealed class ChangeHistory
         trail.Newest = at;
         trail.Count++;
         Count++;
-        Bytes += Cost(_slots[at]);
-        trail.OpenRun = new(at, trail.OpenRun.Bytes + _slots[at].MessageBytes);
+        Bytes += Cost(slot);
+        trail.OpenRun = new(at, trail.OpenRun.Bytes + slot.MessageBytes);
         if (!trail.OpenRun.IsFull)
             return;
-        _slots[at].EndsRun = true;
+        slot.EndsRun = true;
         trail.Runs.Enqueue(trail.OpenRun);
         trail.OpenRun = default;
     }

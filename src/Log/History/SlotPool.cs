@@ -12,6 +12,7 @@ internal sealed class SlotPool
 
     internal ref Slot this[int slot] => ref _slots[slot];
 
+    /// <summary>A slot that is empty but for <see cref="Slot.Newer"/>.</summary>
     internal int Take()
     {
         if (_free == None)
@@ -24,7 +25,9 @@ internal sealed class SlotPool
     /// <summary>The slot lets go of what it held.</summary>
     internal void Return(int slot)
     {
-        this[slot] = new() { Newer = _free };
+        ref var freed = ref this[slot];
+        freed = default;
+        freed.Newer = _free;
         _free = slot;
     }
 
