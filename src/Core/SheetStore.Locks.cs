@@ -8,6 +8,9 @@ namespace AdvoCache.Core;
 /// </summary>
 public sealed partial class SheetStore
 {
+    /// <summary>What the locks of all sheets take in memory, see <see cref="LockTable.SizeBytes"/>.</summary>
+    public long LockBytes { get; private set; }
+
     /// <summary>Takes the lock, refreshes it for its holder, or queues the session when it is ready to wait (more than zero).</summary>
     internal Reply Lock(Session session, ReadOnlyMemory<byte> key, long ttlMs, long waitMs)
     {
@@ -44,6 +47,7 @@ public sealed partial class SheetStore
     {
         Expiry.Remove(held);
         held.Sheet.Locks.Free(held);
+        LockBytes -= held.SizeBytes;
         RecordLock(EventKind.LockFreed, held);
         while (held.Waiters?.First?.Value is { } first)
         {
@@ -87,6 +91,7 @@ public sealed partial class SheetStore
             token = new(token.Value - Planted.TermBegan);
 #endif
         var held = owner.Sheet.Locks.Take(key, owner, token);
+        LockBytes += held.SizeBytes;
         Expiry.Schedule(held, Now.After(ttlMs));
         _events.Add(new(EventKind.LockTaken, held.Sheet, held.Token, owner.Id, KeyAndValue.Of(key), Lock: held));
         return held;

@@ -11,6 +11,7 @@ public sealed partial class SheetStore
         if (!sheet.Entries.TryEndRestore())
             return false;
         SizeBytes += sheet.Entries.SizeBytes;
+        LockBytes += sheet.Locks.SizeBytes;
         return true;
     }
 

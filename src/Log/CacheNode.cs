@@ -136,6 +136,9 @@ public sealed partial class CacheNode : IAsyncDisposable
     /// <summary>See <see cref="NodeOptions.MaxDataBytes"/>.</summary>
     public long MaxDataBytes => _options.MaxDataBytes;
 
+    /// <summary><see cref="SheetStore.LockBytes"/> as this node has applied them.</summary>
+    public long LockBytes => _store.LockBytes;
+
     /// <summary>Whether the commands that wait for the log take 16 MiB, or an eighth of <see cref="MaxDataBytes"/>: who has much under way is to wait for it.</summary>
     public bool IsCongested => _submissions.PendingBytes >= Math.Min(SubmissionQueue.CongestedBytes, MaxDataBytes / 8);
 
@@ -208,6 +211,16 @@ public sealed partial class CacheNode : IAsyncDisposable
     {
         using (_store.Gate.EnterScope())
             return read(_store.Store, argument);
+    }
+
+    /// <summary>Whether a client of the sheet may ask for that lock: all locks share a quarter of <see cref="MaxDataBytes"/>.</summary>
+    public bool HasRoomForLock(SheetNumber sheet, ReadOnlySpan<byte> key)
+    {
+        var limit = new LockLimit(MaxDataBytes / 4);
+        if (limit.AdmitsAll(LockBytes))
+            return true;
+        using (_store.Gate.EnterScope())
+            return limit.Admits(_store.Store, sheet, key);
     }
 
     /// <summary>Notes that entries of a sheet were read, in this order, for the LRU order of all nodes. <see cref="Entry.NoSlot"/> is passed over.</summary>

@@ -3,6 +3,8 @@ namespace AdvoCache.Core;
 /// <summary>A lock in somebody's hands. Its fencing token is the index of the acquisition; a refresh keeps it.</summary>
 public sealed class HeldLock : Expiring
 {
+    private const int BookkeepingBytes = 160;
+
     internal HeldLock(Sheet sheet, byte[] key, Session owner, LogIndex token) : base(sheet)
     {
         Key = key;
@@ -19,6 +21,9 @@ public sealed class HeldLock : Expiring
 
     /// <summary>How many sessions wait for it.</summary>
     public int Waiting => Waiters?.Count ?? 0;
+
+    /// <summary>About what it takes in memory.</summary>
+    internal int SizeBytes => Key.Length + BookkeepingBytes;
 
     /// <summary>Who waits for it, first come first; goes on to the next holder. Null until somebody waits.</summary>
     internal LinkedList<LockWaiter>? Waiters { get; set; }

@@ -11,6 +11,10 @@ public sealed class LockTable
     /// <summary>The most that a sheet can have: one client may hold all of them, and its end frees them in one step.</summary>
     public const int MaxLocks = 65_536;
 
+    /// <summary>A table with room for more is shrunk when only one of <see cref="SparsePart"/> places is used.</summary>
+    private const int KeptCapacity = 256;
+    private const int SparsePart = 8;
+
     private readonly Sheet _sheet;
     private readonly Session _nobody;
     private readonly Dictionary<byte[], HeldLock> _byKey = new(Utf8Comparer.Instance);
@@ -18,6 +22,11 @@ public sealed class LockTable
     internal LockTable(Sheet sheet) => (_sheet, _nobody) = (sheet, new(SessionId.None, sheet));
 
     public int Count => _byKey.Count;
+
+    /// <summary>About what they take in memory.</summary>
+    public long SizeBytes { get; private set; }
+
+    internal int Capacity => _byKey.Capacity;
 
     /// <summary>In no order.</summary>
     public IReadOnlyCollection<HeldLock> All => _byKey.Values;
@@ -30,6 +39,7 @@ public sealed class LockTable
     {
         var held = new HeldLock(_sheet, key, owner ?? _nobody, token);
         _byKey.Add(key, held);
+        SizeBytes += held.SizeBytes;
         held.Owner.LinkLock(held);
         return held;
     }
@@ -45,7 +55,10 @@ public sealed class LockTable
     internal void Free(HeldLock held)
     {
         _byKey.Remove(held.Key);
+        SizeBytes -= held.SizeBytes;
         held.Owner.UnlinkLock(held);
+        if (Capacity > KeptCapacity && Count < Capacity / SparsePart)
+            _byKey.TrimExcess();
     }
 
     /// <summary>The locks in the order of their tokens.</summary>

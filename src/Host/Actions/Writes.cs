@@ -35,6 +35,8 @@ internal static class Writes
             + (request.LockTtlSeconds > 0 ? Durations.FromSeconds(request.LockTtlSeconds) : Durations.From(connection.Services.Settings.LockTtl));
         if (request.IfToken is { } token)
             return connection.WriteAsync(new RefreshLock(request.Key, ttl, token), RequestAction.Lock, request.Key);
+        if (connection.Opened is { } sheet && !connection.Node.HasRoomForLock(sheet.Number, request.Key.Span))
+            return connection.SettleAndRefuseAsync(ErrorCode.QuotaExceeded, "the sheet's locks take too much memory");
         return request.WaitMs > 0
             ? connection.AwaitLockAsync(new(request.Key, ttl, Durations.FromMilliseconds(request.WaitMs)), request.Key)
             : connection.WriteAsync(new LockKey(request.Key, ttl), RequestAction.Lock, request.Key);

@@ -35,6 +35,7 @@ internal sealed class NodeMeter : IDisposable
         Gauge("keys", "In all sheets.", static now => now.Keys);
         Gauge("slots.free", "Kept for keys that are gone, until their sheets grow again or are shrunk.", static now => now.FreeSlots);
         Gauge("data", "Keys and values of all sheets.", static now => now.Bytes, "By");
+        Gauge("locks", "What the locks of all sheets take. From an eighth of the data limit on, sheets with many may be refused new ones.", _ => services.Node.LockBytes, "By");
         Gauge("data.limit", "Over it, with 64 bytes for each key, the largest sheets lose keys while this node leads.", _ => services.Node.MaxDataBytes, "By");
         Counter("evictions", "Keys that went because their sheet, or the memory for all of them, was full.", static now => now.Uses.Evictions);
         Counter("expirations", "Keys whose time to live was over.", static now => now.Uses.Expirations);

@@ -89,7 +89,7 @@ public static class SettingsTable
                     : null),
         Text("ADVO_MAX_DATA_BYTES", "", "empty, or a whole number from 67108864 to 1125899906842624",
             "How many bytes the entries of all sheets may take together, 64 of them for each entry beside its key and value; over it the least recently used of the largest sheets go. "
-                + "The leader's counts. Empty: a third of the memory that the process may use.",
+                + "The leader's counts. Locks may take a quarter as much beside them. Empty: a third of the memory that the process may use.",
             (s, text) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var bytes) && bytes is >= 64L << 20 and <= 1L << 50
                 ? s with { MaxDataBytes = bytes }
                 : null),

@@ -26,6 +26,7 @@ internal sealed class ReplicatedStore : IEntryApplier, ICommandObserver
     private long _appliedEntry;
     private long _growthBytes;
     private long _sizeBytes;
+    private long _lockBytes;
     private (long Entry, long Term) _reaches;
     private LogIndex _membersVersion;
     private long _wakeBeforeMs;
@@ -64,6 +65,9 @@ internal sealed class ReplicatedStore : IEntryApplier, ICommandObserver
 
     /// <summary><see cref="SheetStore.SizeBytes"/> behind that entry, for who cannot wait at the gate.</summary>
     internal long SizeBytes => Volatile.Read(ref _sizeBytes);
+
+    /// <summary>The same for <see cref="SheetStore.LockBytes"/>.</summary>
+    internal long LockBytes => Volatile.Read(ref _lockBytes);
 
     /// <summary>Raised when something comes due before <see cref="WakeBefore"/>.</summary>
     internal Signal DueSooner { get; } = new();
@@ -262,6 +266,7 @@ internal sealed class ReplicatedStore : IEntryApplier, ICommandObserver
     private void Advance(long entry)
     {
         Volatile.Write(ref _sizeBytes, _store.SizeBytes);
+        Volatile.Write(ref _lockBytes, _store.LockBytes);
         Volatile.Write(ref _appliedEntry, entry);
         _waiters.Release(entry);
         if (_store.Expiry.NextDue < WakeBefore)

@@ -40,6 +40,23 @@ public sealed class LockTests
     }
 
     [Fact]
+    public void Freed_locks_give_their_memory_back()
+    {
+        var scene = With(Ann, Bob);
+        scene.When(Order.Lock("kept"), Bob);
+        var locks = scene.Store.Sheets.Single().Locks;
+        var before = locks.SizeBytes;
+        string[] names = [.. Enumerable.Range(0, 5_000).Select(static number => $"l{number}")];
+
+        Assert.All(names, name => Assert.True(scene.When(Order.Lock(name), Ann).Reply.Succeeded));
+        Assert.All(names, name => Assert.True(scene.When(Order.Unlock(name), Ann).Reply.Succeeded));
+
+        Assert.Equal(before, locks.SizeBytes);
+        Assert.InRange(locks.Capacity, 1, 256);
+        Assert.Equal(Refusal.LockHeld, scene.When(Order.Lock("kept"), Ann).Reply.Refusal);
+    }
+
+    [Fact]
     public void Taking_ones_own_lock_again_keeps_the_token()
     {
         var scene = With(Ann);

@@ -58,6 +58,7 @@ public sealed class DeterminismTests
             Assert.Equal(whole.DigestReport, restored.DigestReport);
             Assert.Equal(StateDigest.Of(whole), StateDigest.Of(restored));
             Assert.All([whole, restored], static store => Assert.Equal(store.Sheets.Sum(static sheet => sheet.Entries.SizeBytes), store.SizeBytes));
+            Assert.All([whole, restored], static store => Assert.Equal(store.Sheets.SelectMany(static sheet => sheet.Locks.All).Sum(static held => held.SizeBytes), store.LockBytes));
             whole.ClearEvents();
         }
     }

@@ -1,0 +1,40 @@
+using System.Collections.Immutable;
+using AdvoCache.Tests.Support;
+using Xunit.Abstractions;
+
+namespace AdvoCache.Tests.Cluster;
+
+/// <summary>Locks cannot be evicted, so those that would fill the nodes are refused.</summary>
+public sealed class LockMemoryTests(ITestOutputHelper output) : ClusterTest(output)
+{
+    private const int MaxDataBytes = 64 << 20;
+    private const int LockBytes = 2048;
+    private const int NameBytes = LockBytes - 160;
+    private const int Fitting = MaxDataBytes / 8 / LockBytes;
+
+    protected override ImmutableDictionary<string, string> Variables => NodeSettings.With(("ADVO_MAX_DATA_BYTES", $"{MaxDataBytes}"));
+
+    [Fact]
+    public async Task A_sheet_whose_locks_take_too_much_gets_no_new_ones_and_all_else_goes_on()
+    {
+        var follower = await Cluster.WaitForFollower();
+        await using var holder = await TestClient.Open(await Cluster.WaitForLeader(), Sheet, Password);
+        await holder.Pipeline(Fitting, static number => Lock(number), static (_, reply) => Assert.Null(reply.Text("error")));
+        await using var collaborator = await TestClient.Open(follower, Sheet, Password);
+        await using var neighbour = await TestClient.Open(follower, Sheet + "-beside", Password);
+
+        Assert.Equal("quota_exceeded", (await holder.Ask(Lock(Fitting))).Text("code"));
+        Assert.Equal("the sheet's locks take too much memory", (await collaborator.Ask(Lock(Fitting, waitMs: 1))).Text("error"));
+        Assert.Equal(Fitting * LockBytes, (await follower.Metrics())["advocache_locks_bytes"]);
+        Assert.Null((await holder.Ask(Lock(0))).Text("error"));
+        Assert.Equal("lock_held", (await collaborator.Ask(Lock(0))).Text("code"));
+        Assert.Null((await neighbour.Ask(Lock(0))).Text("error"));
+
+        Assert.Null((await holder.Unlock(Name(0))).Text("error"));
+        Assert.Null((await holder.Ask(Lock(Fitting))).Text("error"));
+    }
+
+    private static string Name(int number) => $"{number,NameBytes}";
+
+    private static object Lock(int number, int waitMs = 0) => new { action = "lock", key = Name(number), lock_ttl = 600, wait_ms = waitMs };
+}
