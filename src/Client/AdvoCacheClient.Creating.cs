@@ -174,7 +174,7 @@ public sealed partial class AdvoCacheClient
         var patience = AdvoCacheClientOptions.Bounded(options.WaitForOthers) + (State == ConnectionState.Connected ? _options.ConnectTimeout : TimeSpan.Zero);
         using var late = new CancellationTokenSource(patience, _options.Time);
         using var needless = CancellationTokenSource.CreateLinkedTokenSource(token, late.Token);
-        var locking = LockAsync(CreatingLock + key, new() { TimeToLive = options.LockTimeToLive, Wait = options.WaitForOthers }, needless.Token);
+        var locking = LockCreationAsync(key, new() { TimeToLive = options.LockTimeToLive, Wait = options.WaitForOthers }, needless.Token);
         while (!locking.IsCompleted && !TryPeekRaw(key, out _))
         {
             using var value = _cache.WaitFor(key);
@@ -191,6 +191,19 @@ public sealed partial class AdvoCacheClient
             return null;
         }
         catch (AdvoCacheException away) when (IsAway(away))
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Null also when the sheet has no room for a lock: it only saves work, so the caller goes on without it.</summary>
+    private async Task<HeldLock?> LockCreationAsync(string key, LockOptions options, CancellationToken token)
+    {
+        try
+        {
+            return await LockAsync(CreatingLock + key, options, token).ConfigureAwait(false);
+        }
+        catch (AdvoCacheException full) when (full.Code == ErrorCode.QuotaExceeded)
         {
             return null;
         }
@@ -295,7 +308,7 @@ public sealed partial class AdvoCacheClient
         async Task RefreshUnderLockAsync()
         {
             var locking = new LockOptions { TimeToLive = options.LockTimeToLive, Wait = TimeSpan.Zero };
-            if (await LockAsync(CreatingLock + key, locking, _closing.Token).ConfigureAwait(false) is not { } held)
+            if (await LockCreationAsync(key, locking, _closing.Token).ConfigureAwait(false) is not { } held)
             {
                 await Task.Delay(AskAgainAfter, _options.Time, _closing.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 return;

@@ -3,7 +3,7 @@ using AdvoCache.Core;
 namespace AdvoCache.Log;
 
 /// <summary>
-/// Bounds the memory of locks, which cannot be evicted: a sheet gets new ones while its own take less than is still free, so one alone leaves half to the others
+/// Bounds the memory of locks, which cannot be evicted: a sheet gets new ones while its own take less than is still free, so one that leaks them leaves half to the others
 /// (dynamic thresholds: Choudhury and Hahne, 1998). Each node judges what its own clients ask, before the log (docs/adr/0106).
 /// </summary>
 /// <param name="MaxBytes">For the locks of all sheets, see <see cref="SheetStore.LockBytes"/>.</param>

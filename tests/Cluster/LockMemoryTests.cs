@@ -30,8 +30,8 @@ public sealed class LockMemoryTests(ITestOutputHelper output) : ClusterTest(outp
         Assert.Equal("lock_held", (await collaborator.Ask(Lock(0))).Text("code"));
         Assert.Null((await neighbour.Ask(Lock(0))).Text("error"));
 
-        Assert.Null((await holder.Unlock(Name(0))).Text("error"));
-        Assert.Null((await holder.Ask(Lock(Fitting))).Text("error"));
+        // Each lock needs the room that the unlock just before it makes.
+        await holder.Pipeline(200, static step => step % 2 == 0 ? new { action = "unlock", key = Name(step) } : Lock(Fitting + step), static (_, reply) => Assert.Null(reply.Text("error")));
     }
 
     private static string Name(int number) => $"{number,NameBytes}";

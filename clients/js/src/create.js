@@ -131,7 +131,7 @@ export class Creations {
     async #createUnderLock(key, factory, how, creation, signal) {
         const leaving = new AbortController();
         const forget = onAbort(signal, () => leaving.abort(signal.reason));
-        const locking = this.#client.lock(CREATING_LOCK + key, { ttlSeconds: how.lockTtlSeconds, waitMs: how.waitMs, signal: leaving.signal });
+        const locking = this.#lock(key, { ttlSeconds: how.lockTtlSeconds, waitMs: how.waitMs, signal: leaving.signal });
         this.#beginWithoutCluster(creation, how.waitMs, leaving.signal);
         const asking = unlessAborted(Promise.race([this.#ask(key, locking).catch(ignoreUnavailable), creation.beginning]), signal);
         try {
@@ -161,6 +161,17 @@ export class Creations {
             return await factory(signal);
         } finally {
             creation.stepAside = undefined;
+        }
+    }
+
+    /** Null also when the sheet has no room for a lock: it only saves work, so the caller goes on without it. */
+    async #lock(key, options) {
+        try {
+            return await this.#client.lock(CREATING_LOCK + key, options);
+        } catch (failure) {
+            if (codeOf(failure) === 'quota_exceeded')
+                return null;
+            throw failure;
         }
     }
 
@@ -225,7 +236,7 @@ export class Creations {
     }
 
     async #refreshUnderLock(key, factory, how) {
-        const held = await this.#client.lock(CREATING_LOCK + key, { ttlSeconds: how.lockTtlSeconds, waitMs: 0 });
+        const held = await this.#lock(key, { ttlSeconds: how.lockTtlSeconds, waitMs: 0 });
         if (!held) {
             const { signal, unlink } = this.#closing.link();
             await pause(ASK_AGAIN_MS, signal);

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { AdvoCacheError } from '../src/index.js';
 import { connectAll, newSheet } from './support/clients.js';
 import { Cluster } from './support/cluster.js';
 import { until } from './support/eventually.js';
@@ -34,6 +35,16 @@ test('Many callers on many clients make one value', async (t) => {
     assert.equal(values.length, 50);
     for (const value of values)
         assert.deepEqual(value, { from: 'the one' });
+});
+
+test('A sheet without room for a lock still gets its value', async (t) => {
+    const [client] = await connectAll(t, [cluster.nodes[0]], newSheet());
+    const lock = t.mock.method(client, 'lock', () => Promise.reject(new AdvoCacheError('quota_exceeded', 'no room')));
+
+    assert.equal(await client.getOrCreate('k', () => 'made'), 'made');
+
+    assert.equal(lock.mock.callCount(), 1);
+    assert.equal((await client.fetch('k')).value, 'made');
 });
 
 test('Jitter leaves every value its time as a stale one', async (t) => {

@@ -35,17 +35,31 @@ internal static class Writes
             + (request.LockTtlSeconds > 0 ? Durations.FromSeconds(request.LockTtlSeconds) : Durations.From(connection.Services.Settings.LockTtl));
         if (request.IfToken is { } token)
             return connection.WriteAsync(new RefreshLock(request.Key, ttl, token), RequestAction.Lock, request.Key);
-        if (connection.Opened is { } sheet && !connection.Node.HasRoomForLock(sheet.Number, request.Key.Span))
-            return connection.SettleAndRefuseAsync(ErrorCode.QuotaExceeded, "the sheet's locks take too much memory");
-        return request.WaitMs > 0
-            ? connection.AwaitLockAsync(new(request.Key, ttl, Durations.FromMilliseconds(request.WaitMs)), request.Key)
-            : connection.WriteAsync(new LockKey(request.Key, ttl), RequestAction.Lock, request.Key);
+        return HasRoomForLock(connection, request) ? TakeLockAsync(connection, request, ttl) : TakeLockIfRoomComesAsync(connection, request, ttl);
     }
 
     internal static ValueTask UnlockAsync(ClientConnection connection, Request request)
         => request.IfToken is { } token
             ? connection.WriteAsync(new BreakLock(request.Key, token), RequestAction.Unlock, request.Key)
             : connection.WriteAsync(new UnlockKey(request.Key), RequestAction.Unlock, request.Key);
+
+    private static bool HasRoomForLock(ClientConnection connection, Request request)
+        => connection.Opened is not { } sheet || connection.Node.HasRoomForLock(sheet.Number, request.Key.Span);
+
+    private static ValueTask TakeLockAsync(ClientConnection connection, Request request, long ttl)
+        => request.WaitMs > 0
+            ? connection.AwaitLockAsync(new(request.Key, ttl, Durations.FromMilliseconds(request.WaitMs)), request.Key)
+            : connection.WriteAsync(new LockKey(request.Key, ttl), RequestAction.Lock, request.Key);
+
+    /// <summary>What the connection has asked before may free a lock, or take this one.</summary>
+    private static async ValueTask TakeLockIfRoomComesAsync(ClientConnection connection, Request request, long ttl)
+    {
+        await connection.SettleAsync();
+        if (HasRoomForLock(connection, request))
+            await TakeLockAsync(connection, request, ttl);
+        else
+            connection.Refuse(ErrorCode.QuotaExceeded, "the sheet's locks take too much memory"u8);
+    }
 
     private static ValueTask PutAsync(ClientConnection connection, Request request, RequestAction action, ReadOnlyMemory<byte> value)
         => connection.WriteAsync(new Set(request.Key, value, TtlOf(connection, request), request.Jitter, ConditionOf(request)), action, request.Key);

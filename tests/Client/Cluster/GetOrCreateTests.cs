@@ -27,6 +27,20 @@ public sealed class GetOrCreateTests(SingleNodeFixture fixture) : ClientTest, IC
     }
 
     [Fact]
+    public async Task A_sheet_without_room_for_a_lock_still_gets_its_value()
+    {
+        var sheet = NewSheet();
+        await using var client = await Connect(fixture.Node, sheet);
+        await using var holder = await TestClient.Open(fixture.Node, sheet, "secret");
+        await holder.Pipeline(65_536, static number => new { action = "lock", key = $"{number}", lock_ttl = 600 }, static (_, _) => { });
+        Assert.Equal("quota_exceeded", (await holder.Lock("one more")).Text("code"));
+
+        Assert.Equal("made", await client.GetOrCreateAsync("k", static _ => Task.FromResult("made")));
+
+        Assert.Equal("made", (await holder.Get("k")).Text("value"));
+    }
+
+    [Fact]
     public async Task Callers_that_have_waited_for_the_cluster_in_vain_share_one_value()
     {
         await using var client = AdvoCacheClient.Start(OptionsFor([], NewSheet()) with { Nodes = [new($"ws://127.0.0.1:{FreePorts.Take()}/ws")] });
