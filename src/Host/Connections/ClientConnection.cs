@@ -18,7 +18,6 @@ internal sealed class ClientConnection
 {
     /// <summary>Of one connection's writes on their way at once; a client that sends more is read from more slowly.</summary>
     private const long MaxBytesInFlight = 4 * 1024 * 1024;
-    private const int MaxSpareGets = 16;
 
     /// <summary>What a delete by prefix or suffix counts for beside its length: it looks at all keys of its sheet, and all tenants wait meanwhile.</summary>
     private const long ScanBytes = MaxBytesInFlight / 4;
@@ -42,12 +41,11 @@ internal sealed class ClientConnection
     private readonly ConnectionServices _services;
     private readonly MessageReader _reader;
     private readonly Outbox _outbox;
+    private readonly KeepAlive _keepAlive;
     private readonly Request _request = new();
     private readonly InFlight _writes;
-    private readonly Stack<PendingReply> _replies = new();
-
-    /// <summary>Under the lock of <see cref="_replies"/>.</summary>
-    private readonly Stack<PendingGets> _spareGets = new();
+    private readonly SparePool<PendingReply> _spareReplies = new();
+    private readonly SparePool<PendingGets> _spareGets = new();
     private readonly Action _abort;
     private readonly TaskCompletionSource _departed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private ReadBatch _reads = new();
@@ -72,7 +70,7 @@ internal sealed class ClientConnection
         _reader = reader;
         _outbox = outbox;
         _writes = new(services.WriteShare);
-        KeepAlive = keepAlive;
+        _keepAlive = keepAlive;
         _abort = abort;
     }
 
@@ -89,8 +87,6 @@ internal sealed class ClientConnection
     internal CacheNode Node => _services.Node;
 
     internal Outbox Outbox => _outbox;
-
-    internal KeepAlive KeepAlive { get; }
 
     /// <summary>Set once by the first open that succeeds.</summary>
     internal OpenedSheet? Opened { get; set; }
@@ -295,19 +291,22 @@ internal sealed class ClientConnection
 
     internal void Finished(PendingReply reply)
     {
-        lock (_replies)
-            _replies.Push(reply);
+        _spareReplies.Return(reply, reply.BufferBytes);
         _writes.Exit();
     }
 
     internal void Finished(PendingGets gets, int count)
     {
-        lock (_replies)
-        {
-            if (_spareGets.Count < MaxSpareGets)
-                _spareGets.Push(gets);
-        }
+        _spareGets.Return(gets, gets.BufferBytes);
         _writes.Exit(count);
+    }
+
+    /// <summary>To be called once in a <see cref="KeepAlive.Beat"/>.</summary>
+    internal void Beat()
+    {
+        _keepAlive.Count();
+        _spareReplies.Trim();
+        _spareGets.Trim();
     }
 
     private async ValueTask WriteBehindReadsAsync<TCommand>(TCommand command, RequestAction action, ReadOnlyMemory<byte> key)
@@ -325,12 +324,7 @@ internal sealed class ClientConnection
         var replyBytes = _services.Reads.ReplyBytes(this, _reads, leastValueBytes: _writes.IsEmpty ? 0 : _longestWrite);
         if (replyBytes > Outbox.MaxCopiedBytes)
             return false;
-        PendingGets? gets;
-        lock (_replies)
-        {
-            if (!_spareGets.TryPop(out gets))
-                gets = new(this);
-        }
+        var gets = _spareGets.Take() ?? new(this);
         _writes.Enter(_reads.Count);
         var command = _reads.ToCommand();
         gets.Swap(ref _reads);
@@ -345,12 +339,7 @@ internal sealed class ClientConnection
     private bool TrySubmit<TCommand>(in TCommand command, RequestAction action, ReadOnlySpan<byte> key)
         where TCommand : struct, ICommand<TCommand>
     {
-        PendingReply? reply;
-        lock (_replies)
-        {
-            if (!_replies.TryPop(out reply))
-                reply = new(this);
-        }
+        var reply = _spareReplies.Take() ?? new(this);
         reply.Prepare(action, key, _request.Id.Span);
         _arrivalsAtLastWrite = _reader.Arrivals;
         if (_writes.IsEmpty)

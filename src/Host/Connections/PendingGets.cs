@@ -12,6 +12,8 @@ internal sealed class PendingGets(ClientConnection connection) : Submission
 {
     private ReadBatch _gets = new();
 
+    internal int BufferBytes => _gets.BufferBytes;
+
     /// <summary>Takes the batch on, and leaves the one that it had in its place.</summary>
     internal void Swap(ref ReadBatch batch) => (_gets, batch) = (batch, _gets);
 

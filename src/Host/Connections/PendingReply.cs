@@ -19,6 +19,8 @@ internal sealed class PendingReply(ClientConnection connection) : Submission
     private int _idLength;
     private RequestAction _action;
 
+    internal int BufferBytes => _text.Length;
+
     private ReadOnlySpan<byte> Key => _text.AsSpan(0, _keyLength);
 
     private ReadOnlySpan<byte> Id => _text.AsSpan(_keyLength, _idLength);

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 using AdvoCache.Core;
 using AdvoCache.Wire;
 
@@ -28,6 +29,9 @@ internal sealed class ReadBatch
 
     /// <summary>Of their keys and ids.</summary>
     internal int Bytes => _texts.WrittenCount;
+
+    /// <summary>What it holds on to, full or empty.</summary>
+    internal int BufferBytes => _texts.Capacity + (_items.Capacity * Unsafe.SizeOf<QueuedRead>());
 
     /// <summary>All are gets, and none is stale: that needs no majority.</summary>
     internal bool SuitsLog => !_hasDump && !_hasStale;

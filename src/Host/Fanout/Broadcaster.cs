@@ -39,14 +39,14 @@ internal sealed class Broadcaster(ReplicaStream replicas, IdleIndex idle, Delive
         }
     }
 
-    /// <summary>Finds out which clients are gone without a word.</summary>
+    /// <summary>Finds out which clients are gone without a word, and frees what their bursts have left.</summary>
     internal async Task KeepAliveAsync(TimeProvider time, CancellationToken token)
     {
         using var timer = new PeriodicTimer(KeepAlive.Beat, time);
         while (await timer.WaitForNextTickAsync(token))
         {
             foreach (var connection in AllConnections())
-                connection.KeepAlive.Count();
+                connection.Beat();
         }
     }
 
