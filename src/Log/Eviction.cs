@@ -9,7 +9,7 @@ namespace AdvoCache.Log;
 internal sealed class Eviction(CacheNode node, ReplicatedStore store, ClusterClock clock, TimeProvider time, TimeSpan longestSleep)
 {
     /// <summary>What comes due within such a time goes together.</summary>
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
+    internal static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
     private readonly System.Threading.Lock _gate = new();
     private Task<bool>? _running;
@@ -41,8 +41,10 @@ internal sealed class Eviction(CacheNode node, ReplicatedStore store, ClusterClo
             var now = clock.Now;
             if (due <= now)
             {
-                await OrderAsync().WaitAsync(token);
-                await Task.Delay(Pause, time, token);
+                // One order ends only so much, and the ends of everybody's locks stand behind the rest.
+                var hasBacklog = await OrderAsync().WaitAsync(token) && node.Read(0, static (state, _) => state.Expiry.NextDue <= state.Now);
+                if (!hasBacklog)
+                    await Task.Delay(Pause, time, token);
                 continue;
             }
             var sleep = due == Moment.Never || due.Milliseconds - now.Milliseconds > longestSleep.TotalMilliseconds

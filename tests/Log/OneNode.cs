@@ -20,8 +20,8 @@ internal sealed class OneNode : IAsyncDisposable
 
     internal Listener Listener { get; } = new();
 
-    internal static CacheNode Create(string directory, long snapshotLogBytes = long.MaxValue, long maxDataBytes = long.MaxValue)
-        => new(Options(directory) with { SnapshotLogBytes = snapshotLogBytes, MaxDataBytes = maxDataBytes }, TimeProvider.System, Quiet.Loggers);
+    internal static CacheNode Create(string directory, long snapshotLogBytes = long.MaxValue, long maxDataBytes = long.MaxValue, TimeProvider? time = null)
+        => new(Options(directory) with { SnapshotLogBytes = snapshotLogBytes, MaxDataBytes = maxDataBytes }, time ?? TimeProvider.System, Quiet.Loggers);
 
     internal static NodeOptions Options(string directory) => new()
     {
@@ -32,9 +32,9 @@ internal sealed class OneNode : IAsyncDisposable
         Secret = "secret"u8.ToArray(),
     };
 
-    internal static async Task<OneNode> StartAsync(string directory, long snapshotLogBytes = long.MaxValue, int capacity = 10_000, long maxDataBytes = long.MaxValue)
+    internal static async Task<OneNode> StartAsync(string directory, long snapshotLogBytes = long.MaxValue, int capacity = 10_000, long maxDataBytes = long.MaxValue, TimeProvider? time = null)
     {
-        var one = new OneNode(Create(directory, snapshotLogBytes, maxDataBytes));
+        var one = new OneNode(Create(directory, snapshotLogBytes, maxDataBytes, time));
         await one.Node.StartAsync(one.Listener, CancellationToken.None);
         await Eventually.Until("the node is ready", () => one.Node.Status().IsReady);
         Assert.True((await one.Submit(new OpenSheet("team".Utf8(), "hash".Utf8(), capacity))).Succeeded);
