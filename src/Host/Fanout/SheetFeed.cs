@@ -35,7 +35,7 @@ internal sealed class SheetFeed
     /// <summary>The note of <see cref="Backpressure"/>.</summary>
     internal int BytesSinceLook { get; set; }
 
-    /// <summary>It waits to be delivered; the note of <see cref="Deliveries"/>.</summary>
+    /// <summary>It waits to be delivered; the note of <see cref="DeliveryLane"/>.</summary>
     internal bool DeliveryIsDue { get; set; }
 
     /// <summary>When its clients were last told an index; the note of <see cref="IdleIndex"/>.</summary>

@@ -1,4 +1,5 @@
 using System.Text;
+using AdvoCache.Host.Connections;
 using AdvoCache.Host.Fanout;
 using Microsoft.Extensions.Time.Testing;
 
@@ -9,12 +10,14 @@ public sealed class DeliveriesTests : IDisposable
     private readonly FakeTimeProvider _time = new();
     private readonly Deliveries _deliveries;
     private readonly SheetFeed _feed = new();
-    private readonly FeedClient _client = new();
+    private readonly OutboxWriters _writers = new();
+    private readonly FeedClient _client;
 
     public DeliveriesTests()
     {
-        _deliveries = new(_time, new());
-        _time.Advance(Deliveries.Pause);
+        _deliveries = new(_time, _writers);
+        _client = new(writers: _writers);
+        _time.Advance(DeliveryLane.Pause);
         _feed.Join(_client.Outbox);
     }
 
@@ -25,7 +28,7 @@ public sealed class DeliveriesTests : IDisposable
     {
         Tell("a");
         Assert.Equal("a", await _client.Next());
-        _time.Advance(Deliveries.Pause);
+        _time.Advance(DeliveryLane.Pause);
         Tell("b");
         Assert.Equal("b", await _client.Next());
     }
@@ -37,11 +40,11 @@ public sealed class DeliveriesTests : IDisposable
         Assert.Equal("a", await _client.Next());
         Tell("b");
         Tell("c");
-        _time.Advance(Deliveries.Pause / 2);
+        _time.Advance(DeliveryLane.Pause / 2);
         Assert.False(_client.HasMore);
-        _time.Advance(Deliveries.Pause / 2);
+        _time.Advance(DeliveryLane.Pause / 2);
         Assert.Equal("bc", await _client.Next());
-        _time.Advance(Deliveries.Pause);
+        _time.Advance(DeliveryLane.Pause);
         Tell("d");
         Assert.Equal("d", await _client.Next());
     }
@@ -54,7 +57,7 @@ public sealed class DeliveriesTests : IDisposable
         Tell("b");
         _client.Answer("r");
         Assert.Equal("br", await _client.Next());
-        _time.Advance(Deliveries.Pause);
+        _time.Advance(DeliveryLane.Pause);
         Assert.False(_client.HasMore);
     }
 
@@ -76,10 +79,56 @@ public sealed class DeliveriesTests : IDisposable
             Assert.Equal("a", await client.Next());
     }
 
-    private void Tell(string change)
+    [Fact]
+    public async Task A_small_sheet_does_not_wait_for_a_crowd()
     {
-        _feed.Tell(Encoding.UTF8.GetBytes(change), sender: null);
-        _deliveries.Add(_feed);
+        var crowded = new SheetFeed();
+        var crowd = Join(crowded, DeliveryLane.MostHere + 1);
+        while (_writers.TryJoin())
+        {
+            // All of them are busy.
+        }
+        Tell("x", crowded);
+
+        Tell("a");
+        Assert.Equal("a", await _client.Next());
+        Tell("b");
+        _time.Advance(DeliveryLane.Pause);
+        Assert.Equal("b", await _client.Next());
+
+        Assert.DoesNotContain(crowd, static client => client.HasMore);
+        _writers.WriteHere();
+        Assert.All(await Task.WhenAll(crowd.Select(static client => client.Next())), static heard => Assert.Equal("x", heard));
+    }
+
+    [Fact]
+    public async Task A_sheet_that_becomes_crowded_while_a_change_waits_loses_nothing()
+    {
+        Tell("a");
+        Assert.Equal("a", await _client.Next());
+        Tell("b");
+        var newcomer = Join(_feed, DeliveryLane.MostHere)[^1];
+        Tell("c");
+        _time.Advance(DeliveryLane.Pause);
+        Assert.Equal(("bc", "c"), (await _client.Next(), await newcomer.Next()));
+        Tell("d");
+        Assert.Equal(("d", "d"), (await _client.Next(), await newcomer.Next()));
+    }
+
+    private FeedClient[] Join(SheetFeed feed, int count)
+    {
+        var clients = Enumerable.Range(0, count).Select(_ => new FeedClient(writers: _writers)).ToArray();
+        foreach (var client in clients)
+            feed.Join(client.Outbox);
+        return clients;
+    }
+
+    private void Tell(string change) => Tell(change, _feed);
+
+    private void Tell(string change, SheetFeed feed)
+    {
+        feed.Tell(Encoding.UTF8.GetBytes(change), sender: null);
+        _deliveries.Add(feed);
         _deliveries.Go();
     }
 }

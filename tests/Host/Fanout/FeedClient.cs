@@ -8,9 +8,9 @@ internal sealed class FeedClient
 {
     private readonly WrittenStream _stream = new();
 
-    internal FeedClient(long limitBytes = long.MaxValue)
+    internal FeedClient(long limitBytes = long.MaxValue, OutboxWriters? writers = null)
     {
-        Outbox = new(_stream, new OutboxWriters(), new(limitBytes), () => WasCutOff.TrySetResult());
+        Outbox = new(_stream, writers ?? new(), new(limitBytes), () => WasCutOff.TrySetResult());
     }
 
     internal Outbox Outbox { get; }
