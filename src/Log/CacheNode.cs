@@ -214,13 +214,10 @@ public sealed partial class CacheNode : IAsyncDisposable
     }
 
     /// <summary>Whether a client of the sheet may ask for that lock: all locks share a quarter of <see cref="MaxDataBytes"/>.</summary>
-    public bool HasRoomForLock(SheetNumber sheet, ReadOnlySpan<byte> key)
+    public bool HasRoomForLock(SheetNumber sheet, ReadOnlyMemory<byte> key)
     {
         var limit = new LockLimit(MaxDataBytes / 4);
-        if (limit.AdmitsAll(LockBytes))
-            return true;
-        using (_store.Gate.EnterScope())
-            return limit.Admits(_store.Store, sheet, key);
+        return limit.AdmitsAll(LockBytes) || Read((limit, sheet, key), static (store, asked) => asked.limit.Admits(store, asked.sheet, asked.key.Span));
     }
 
     /// <summary>Notes that entries of a sheet were read, in this order, for the LRU order of all nodes. <see cref="Entry.NoSlot"/> is passed over.</summary>

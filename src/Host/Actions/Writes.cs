@@ -44,7 +44,7 @@ internal static class Writes
             : connection.WriteAsync(new UnlockKey(request.Key), RequestAction.Unlock, request.Key);
 
     private static bool HasRoomForLock(ClientConnection connection, Request request)
-        => connection.Opened is not { } sheet || connection.Node.HasRoomForLock(sheet.Number, request.Key.Span);
+        => connection.Opened is not { } sheet || connection.Node.HasRoomForLock(sheet.Number, request.Key);
 
     private static ValueTask TakeLockAsync(ClientConnection connection, Request request, long ttl)
         => request.WaitMs > 0
