@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace AdvoCache.Tests.Cluster;
 
-/// <summary>Locks cannot be evicted, so those that would fill the nodes are refused.</summary>
+/// <summary>Locks cannot be evicted, nor can requests that wait behind one: what would fill the nodes is refused.</summary>
 public sealed class LockMemoryTests(ITestOutputHelper output) : ClusterTest(output)
 {
     private const int MaxDataBytes = 64 << 20;
@@ -32,6 +32,40 @@ public sealed class LockMemoryTests(ITestOutputHelper output) : ClusterTest(outp
 
         // Each lock needs the room that the unlock just before it makes.
         await holder.Pipeline(200, static step => step % 2 == 0 ? new { action = "unlock", key = Name(step) } : Lock(Fitting + step), static (_, reply) => Assert.Null(reply.Text("error")));
+    }
+
+    [Fact]
+    public async Task Requests_behind_waiting_locks_share_a_limit()
+    {
+        var node = await Cluster.WaitForLeader();
+        await using var holder = await TestClient.Open(node, Sheet, Password);
+        await holder.Lock("job");
+        await using (await WaitWithSetBehind("leaves", 3))
+        {
+            await UntilRoomIsTaken(true);
+            await using var refused = await WaitWithSetBehind("refused", 6);
+            Assert.Equal(1013, (await refused.Receive()).CloseCode);
+        }
+        await UntilRoomIsTaken(false);
+
+        await using var patient = await WaitWithSetBehind("patient", 6);
+        await UntilRoomIsTaken(true);
+        await holder.Unlock("job");
+        Assert.NotNull((await patient.Receive()).Json().Number("token"));
+        Assert.True((await patient.Receive()).Json().Succeeded());
+        await UntilRoomIsTaken(false);
+        Assert.Equal(1, (await holder.Dump()).Number("count"));
+
+        async Task<RawWebSocket> WaitWithSetBehind(string key, int mebibytes)
+        {
+            var client = await RawWebSocket.Open(node, Sheet, Password);
+            await client.SendText("""{"action":"lock","key":"job","wait_ms":600000}""");
+            await client.SendText($$"""{"action":"set","key":"{{key}}","value":"{{new string('x', mebibytes << 20)}}"}""");
+            return client;
+        }
+
+        Task UntilRoomIsTaken(bool isTaken)
+            => Eventually.Until($"room is taken: {isTaken}", async () => ((await node.Metrics())["advocache_requests_behind_locks_bytes"] > 0) == isTaken);
     }
 
     private static string Name(int number) => $"{number,NameBytes}";

@@ -4,8 +4,8 @@ using System.Runtime.CompilerServices;
 namespace AdvoCache.Core;
 
 /// <summary>
-/// The keys and values of a sheet that had not come to their end when this was made, to be read once, hottest first, while the state goes on. They are lent, and the links between them
-/// copied as they lie in memory: following those takes long, and is left to the reader (docs/adr/0075). For one thread at a time.
+/// The keys and values of a sheet that had not come to their end when this was made, to be read hottest first, while the state goes on. They are lent, and the links between them
+/// copied as they lie in memory: following those takes long, and is left to the reader (docs/adr/0075). Several may read at once, each with a <see cref="Cursor"/>.
 /// </summary>
 public sealed class LiveEntries
 {
@@ -15,7 +15,7 @@ public sealed class LiveEntries
 
     /// <summary>Beside the links, if they were asked for.</summary>
     private Moment[]? _ends;
-    private int _next;
+    private int _hottest;
 
     /// <param name="sheet">Of the store.</param>
     /// <param name="store">Which nobody may change meanwhile.</param>
@@ -35,20 +35,21 @@ public sealed class LiveEntries
             CopyBySlot(entries, store.Now);
     }
 
-    /// <summary>How many are still to be read.</summary>
-    public int Left { get; private set; }
+    public int Count { get; private set; }
+
+    public Cursor Start => new(_hottest, Count);
 
     /// <summary>About what it keeps in memory until it is returned, keys and values included.</summary>
     public long Bytes { get; }
 
-    /// <summary>The next one, while any are <see cref="Left"/>. Its end is never unless ends were asked for.</summary>
-    public (KeyAndValue Content, Moment ExpiresAt) Read()
+    /// <summary>The next one, while any are <see cref="Cursor.Left"/>. Its end is never unless ends were asked for.</summary>
+    public (KeyAndValue Content, Moment ExpiresAt) Read(ref Cursor cursor)
     {
-        while (_links[_next].Content.IsNone)
-            _next = _links[_next].Colder;
-        var (link, end) = (_links[_next], _ends?[_next] ?? Moment.Never);
-        _next = link.Colder;
-        Left--;
+        var next = cursor.Next;
+        while (_links[next].Content.IsNone)
+            next = _links[next].Colder;
+        var (link, end) = (_links[next], _ends?[next] ?? Moment.Never);
+        cursor = new(link.Colder, cursor.Left - 1);
         return (ContentPages.Read(_pages[link.Content.Page], link.Content.Offset), end);
     }
 
@@ -57,12 +58,12 @@ public sealed class LiveEntries
     {
         _loan.Return();
         ArrayPool<Link>.Shared.Return(_links);
-        (_pages, _links, _ends, Left) = ([], [], null, 0);
+        (_pages, _links, _ends) = ([], [], null);
     }
 
     private void CopyBySlot(LruMap entries, Moment now)
     {
-        _next = entries.HottestSlot;
+        _hottest = entries.HottestSlot;
         for (var slot = 0; slot < entries.SlotCount; slot++)
         {
             ref readonly var entry = ref entries[slot];
@@ -86,8 +87,11 @@ public sealed class LiveEntries
         var isLive = !entry.Content.IsNone && entry.ExpiresAt > now;
         _links[link] = new(isLive ? entry.Content : default, colder);
         _ends?[link] = entry.ExpiresAt;
-        Left += isLive ? 1 : 0;
+        Count += isLive ? 1 : 0;
     }
+
+    /// <summary>Where a reader stands, and how many it has still to read.</summary>
+    public readonly record struct Cursor(int Next, int Left);
 
     /// <summary>Of an entry that has ended the content is nowhere.</summary>
     private readonly record struct Link(ContentPlace Content, int Colder);

@@ -191,7 +191,7 @@ internal static class Opening
             else
             {
                 var content = services.Contents.Of(sheet, store, inOrder: false);
-                connection.Outbox.Deferred(new SheetStateMessage(content, store.Index, epoch), content.Bytes);
+                connection.Outbox.Deferred(new SheetStateMessage(content, store.Index, epoch, connection.Over), content.Bytes);
             }
             if (_from is not null)
                 services.Broadcaster.TellIndexWhenIdle(connection);

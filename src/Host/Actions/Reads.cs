@@ -145,8 +145,8 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
             {
                 if (store.Expiry.NextDue <= work.Now && store.Now < work.Now)
                     return (next, true);
-                var content = batch[next].WithTtl ? new(new(sheet, store, work.Now), isShared: false) : connection.Services.Contents.Of(sheet, store, inOrder: true);
-                connection.Outbox.Deferred(new DumpMessage(content, store.Index, batch.Id(next).ToArray()), content.Bytes);
+                var content = batch[next].WithTtl ? new(new(sheet, store, work.Now)) : connection.Services.Contents.Of(sheet, store, inOrder: true);
+                connection.Outbox.Deferred(new DumpMessage(content, store.Index, batch.Id(next).ToArray(), connection.Over), content.Bytes);
                 connection.Services.Broadcaster.ToldIndex(connection);
             }
             else if (!TryAnswerGet(store, sheet, use, next, slots[next - work.Next], work))

@@ -48,6 +48,7 @@ internal sealed class ClientConnection
     private readonly SparePool<PendingGets> _spareGets = new();
     private readonly Action _abort;
     private readonly TaskCompletionSource _departed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly CancellationTokenSource _over = new();
     private ReadBatch _reads = new();
     private long _bytesInFlight;
 
@@ -88,6 +89,9 @@ internal sealed class ClientConnection
 
     internal Outbox Outbox => _outbox;
 
+    /// <summary>Cancelled when nothing is written to the client any more. Needs no disposal, as it has no timer.</summary>
+    internal CancellationToken Over => _over.Token;
+
     /// <summary>Set once by the first open that succeeds.</summary>
     internal OpenedSheet? Opened { get; set; }
 
@@ -121,6 +125,7 @@ internal sealed class ClientConnection
         finally
         {
             _hasLeft = true;
+            _reader.DropAside();
             // Sparse, or who asks for its locks next would overtake its end.
             if (ProposedSession != SessionId.None)
                 _services.Leave(ProposedSession, goodbye, new(IsSparse: Opened is not null, _lastSubmitted));
@@ -239,6 +244,7 @@ internal sealed class ClientConnection
             await RefuseWriteAsync();
             return;
         }
+        ForgetMessage();
         var answered = WritesDoneAsync().AsTask();
         // Reading goes on, so that pings are answered and the end of the connection is noticed.
         while (!answered.IsCompleted && _reader.HasRoomAside)
@@ -249,7 +255,7 @@ internal sealed class ClientConnection
                 break;
             if (await ahead == Received.Message)
             {
-                _reader.PutAside();
+                await Task.WhenAny(answered, _reader.OfferAsideAsync());
                 continue;
             }
             // Whoever leaves gives up its place in the queue, and what it asked for behind it.
@@ -531,6 +537,7 @@ internal sealed class ClientConnection
             // The other end does not answer: the connection is cut.
         }
         _outbox.Abandon();
+        await _over.CancelAsync();
         if (_outbox.Overflowed)
             _services.Counts.CutOffAsTooSlow();
     }

@@ -25,6 +25,7 @@ internal sealed class ConnectionServices
         Writers = writers;
         OutboxLimits = new(settings.OutboxLimitBytes, Math.Max(settings.OutboxLimitBytes, settings.MaxDataBytes / 4));
         LargeMessages = new(Math.Max(settings.MaxMessageBytes, settings.MaxDataBytes / 4), TimeProvider.System);
+        MessagesAside = new(Math.Max(settings.MaxMessageBytes, settings.MaxDataBytes / 8), TimeProvider.System);
         Reads = new(node, broadcaster.Uses);
     }
 
@@ -42,6 +43,9 @@ internal sealed class ConnectionServices
 
     /// <summary>Needs no disposal: it has no timer, and nobody waits once the connections are gone.</summary>
     internal MessageLimit LargeMessages { get; }
+
+    /// <summary>For those behind a lock that waits. Not <see cref="LargeMessages"/>, since that may take hours.</summary>
+    internal MessageLimit MessagesAside { get; }
 
     /// <summary>For what clients send. Not those of <see cref="Writers"/>: a buffer that has held a request is never written to a socket.</summary>
     internal PartBuffers MessageBuffers { get; } = new();

@@ -6,21 +6,33 @@ namespace AdvoCache.Host.Connections;
 /// The content of a sheet as the members of a JSON object, in parts. Shared, they are encoded when the first who needs them comes to them, and kept for the
 /// others; else they are gone when they are written, and there is one reader. Invariant: whoever reads to the end gets the same whole.
 /// </summary>
-internal sealed class EncodedContent(SheetContent source, bool isShared)
+/// <param name="source">What is encoded.</param>
+/// <param name="released">If it is shared: is called once, on any thread, when the last who held it has let go. Its maker is the first.</param>
+internal sealed class EncodedContent(SheetContent source, Action? released = null)
 {
     private readonly Lock _gate = new();
     private readonly List<byte[]> _parts = [];
     private bool _isWhole;
+    private int _holders = 1;
 
     internal int Count => source.Count;
 
     /// <summary>About how large it is.</summary>
     internal long Bytes => source.Bytes;
 
+    /// <summary>Only while another holds it.</summary>
+    internal void Hold() => Interlocked.Increment(ref _holders);
+
+    internal void Release()
+    {
+        if (Interlocked.Decrement(ref _holders) == 0)
+            released?.Invoke();
+    }
+
     /// <summary>Writes a part, each in its turn; answers whether others follow.</summary>
     internal bool WritePart(int number, ArrayBufferWriter<byte> output)
     {
-        if (!isShared)
+        if (released is null)
             return source.WriteMembers(output);
         byte[] part;
         bool isLast;

@@ -1,3 +1,4 @@
+using System.Threading.RateLimiting;
 using AdvoCache.Host.Frames;
 
 namespace AdvoCache.Host.Connections;
@@ -6,18 +7,31 @@ namespace AdvoCache.Host.Connections;
 /// Gives out the messages of one connection. While a request waits for long, what comes behind it can be read ahead and put aside; it is
 /// given out afterwards, in its order.
 /// </summary>
-internal sealed class MessageReader(FrameReader frames)
+/// <param name="frames">Of the connection.</param>
+/// <param name="asideLimit">For what all connections of the node put aside (docs/adr/0111).</param>
+/// <param name="time">For the wait for room in that.</param>
+internal sealed class MessageReader(FrameReader frames, MessageLimit asideLimit, TimeProvider time)
 {
+    /// <summary>So much is put aside whatever the others have.</summary>
+    internal const int AssuredBytesAside = 16 * 1024;
+
     private const int MaxMessagesAside = 1024;
     private const long MaxBytesAside = 4 * 1024 * 1024;
 
     /// <summary>About a dozen small requests.</summary>
     private const int LittleElseBytes = 2 * 1024;
 
-    private readonly Queue<byte[]> _aside = new();
+    /// <summary>A large message has room meanwhile that other clients need for theirs. It is enough for a lock that is free.</summary>
+    private static readonly TimeSpan PatienceOfLarge = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan OfferAgainAfter = TimeSpan.FromMilliseconds(250);
+
+    private readonly Queue<(byte[] Message, RateLimitLease? Room)> _aside = new();
     private byte[]? _current;
     private long _bytesAside;
     private Task<Received>? _ahead;
+
+    /// <summary>When the message that was read ahead first found no room.</summary>
+    private long? _waitsSince;
 
     /// <summary>The message; valid until the next is asked for, or read ahead.</summary>
     internal ReadOnlyMemory<byte> Message => _current ?? frames.Message;
@@ -39,11 +53,9 @@ internal sealed class MessageReader(FrameReader frames)
 
     internal ValueTask<Received> ReceiveAsync()
     {
-        if (_aside.TryDequeue(out _current))
-        {
-            _bytesAside -= _current.Length;
+        _current = _aside.Count > 0 ? TakeAside() : null;
+        if (_current is not null)
             return new(Received.Message);
-        }
         if (_ahead is not { } ahead)
             return frames.ReceiveAsync();
         _ahead = null;
@@ -63,21 +75,34 @@ internal sealed class MessageReader(FrameReader frames)
     /// Receives what comes behind the present message, which is not valid any more. Called again, it gives the same task until a
     /// message is put aside; what is not put aside is the next that <see cref="ReceiveAsync"/> gives.
     /// </summary>
-    internal Task<Received> ReceiveAheadAsync() => _ahead ??= frames.ReceiveAsync().AsTask();
-
-    /// <summary>Puts the message that was read ahead at the end of those that wait.</summary>
-    internal void PutAside()
+    internal Task<Received> ReceiveAheadAsync()
     {
-        _aside.Enqueue(frames.Message.ToArray());
-        _bytesAside += frames.Message.Length;
-        _ahead = null;
+        if (_ahead is null)
+            (_ahead, _waitsSince) = (frames.ReceiveAsync().AsTask(), null);
+        return _ahead;
     }
 
-    /// <summary>Forgets what was put aside.</summary>
+    /// <summary>
+    /// Puts the message that was read ahead at the end of those that wait. While the node has no room it stays, to be offered again when the task completes;
+    /// in the end <see cref="Received.NoRoom"/> takes its place.
+    /// </summary>
+    internal Task OfferAsideAsync()
+    {
+        if (TryPutAside(frames.Message.Span))
+            _ahead = null;
+        else if (IsOutOfPatience())
+            _ahead = Task.FromResult(Received.NoRoom);
+        else
+            return Task.Delay(OfferAgainAfter, time);
+        frames.Forget();
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Forgets what was put aside, and gives its room back.</summary>
     internal void DropAside()
     {
-        _aside.Clear();
-        _bytesAside = 0;
+        while (_aside.Count > 0)
+            TakeAside();
     }
 
     /// <summary>Reads on until the other end has closed, so that what was sent to it is not lost in a reset.</summary>
@@ -92,5 +117,27 @@ internal sealed class MessageReader(FrameReader frames)
         while (received is not (Received.Goodbye or Received.Gone));
         if (Breach is not null)
             await frames.SkipRestAsync();
+    }
+
+    private bool TryPutAside(ReadOnlySpan<byte> message)
+    {
+        var isAssured = _bytesAside + message.Length <= AssuredBytesAside;
+        var room = isAssured ? null : asideLimit.TryTake(message.Length);
+        if (!isAssured && room is null)
+            return false;
+        _aside.Enqueue((message.ToArray(), room));
+        _bytesAside += message.Length;
+        return true;
+    }
+
+    private bool IsOutOfPatience()
+        => time.GetElapsedTime(_waitsSince ??= time.GetTimestamp()) >= (frames.Message.Length > MessageLimit.LittleBytes ? PatienceOfLarge : MessageLimit.Patience);
+
+    private byte[] TakeAside()
+    {
+        var (message, room) = _aside.Dequeue();
+        room?.Dispose();
+        _bytesAside -= message.Length;
+        return message;
     }
 }

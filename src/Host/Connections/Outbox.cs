@@ -445,21 +445,19 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
     /// <summary>Many messages a write, as with those that were queued one by one.</summary>
     private async Task WriteDeferredAsync(IDeferredMessages messages)
     {
-        await Task.Yield(); // as above
-        var (message, frames) = (writers.Parts.Get(), writers.Parts.Get());
-        while (messages.TryWriteNext(message))
+        for (var hasMore = true; hasMore;)
         {
-            frames.Advance(FrameHeader.Frame(frames.GetSpan(MaxHeaderBytes + message.WrittenCount), Opcode.Text, message.WrittenSpan));
-            message.ResetWrittenCount();
-            if (frames.WrittenCount < IDeferredMessage.PartBytes)
-                continue;
+            await Task.Yield(); // as above
+            var (message, frames) = (writers.Parts.Get(), writers.Parts.Get());
+            while (frames.WrittenCount < IDeferredMessage.PartBytes && (hasMore = messages.TryWriteNext(message)))
+            {
+                frames.Advance(FrameHeader.Frame(frames.GetSpan(MaxHeaderBytes + message.WrittenCount), Opcode.Text, message.WrittenSpan));
+                message.ResetWrittenCount();
+            }
+            writers.Parts.Return(message);
             await WritePiecesAsync(frames.WrittenMemory);
-            frames.ResetWrittenCount();
-            await Task.Yield(); // a write that had to wait goes on on its socket's thread
+            writers.Parts.Return(frames); // as above
         }
-        await WritePiecesAsync(frames.WrittenMemory);
-        writers.Parts.Return(message);
-        writers.Parts.Return(frames); // as above
     }
 
     /// <summary>A client that always has more would keep the thread, and those behind it be cut off as too slow.</summary>

@@ -11,28 +11,33 @@ namespace AdvoCache.Host.Connections;
 internal sealed class SheetContent
 {
     private readonly LiveEntries _entries;
+    private readonly Readers _readers;
     private readonly Moment? _livesFrom;
+    private LiveEntries.Cursor _cursor;
     private LongValue? _unfinished;
 
     /// <param name="sheet">Of the store.</param>
     /// <param name="store">As it is now.</param>
     /// <param name="livesFrom">The moment from which to tell how long each entry lives on; null: that is not asked for.</param>
     internal SheetContent(Sheet sheet, SheetStore store, Moment? livesFrom = null)
+        : this(new LiveEntries(sheet, store, withEnds: livesFrom is not null), new Readers(), livesFrom)
     {
-        _entries = new(sheet, store, withEnds: livesFrom is not null);
-        _livesFrom = livesFrom;
-        Count = _entries.Left;
     }
 
-    internal int Count { get; }
+    private SheetContent(LiveEntries entries, Readers readers, Moment? livesFrom) => (_entries, _readers, _livesFrom, _cursor) = (entries, readers, livesFrom, entries.Start);
+
+    internal int Count => _entries.Count;
 
     /// <summary>About how large it is, before and after it is encoded.</summary>
     internal long Bytes => _entries.Bytes;
 
     /// <summary>Whether nothing was written yet.</summary>
-    internal bool IsAtStart => _entries.Left == Count;
+    internal bool IsAtStart => _cursor.Left == Count;
 
-    private bool HasMore => _entries.Left > 0 || _unfinished is not null;
+    private bool HasMore => _cursor.Left > 0 || _unfinished is not null;
+
+    /// <summary>The same from its start, out of the same loan; null if that is returned. For any thread.</summary>
+    internal SheetContent? Again() => _readers.TryJoin() ? new(_entries, _readers, _livesFrom) : null;
 
     /// <summary>Writes the next members until a part is full; answers whether others are left. When none are, it cannot be used any more.</summary>
     internal bool WriteMembers(ArrayBufferWriter<byte> output)
@@ -46,7 +51,8 @@ internal sealed class SheetContent
             if (HasMore && output.WrittenCount >= IDeferredMessage.PartBytes)
                 return true;
         }
-        _entries.Return();
+        if (_readers.Leave() == 0)
+            _entries.Return();
         return false;
     }
 
@@ -54,7 +60,7 @@ internal sealed class SheetContent
     private void BeginMember(ArrayBufferWriter<byte> output)
     {
         var isFirst = IsAtStart;
-        var (entry, end) = _entries.Read();
+        var (entry, end) = _entries.Read(ref _cursor);
         var value = entry.Value;
         if (value.Length > LongValue.SliceBytes)
         {
@@ -66,5 +72,31 @@ internal sealed class SheetContent
             Messages.WriteMemberWithTtl(output, isFirst, entry.Key, value, end.Milliseconds - now.Milliseconds);
         else
             Messages.WriteMember(output, isFirst, entry.Key, value);
+    }
+
+    /// <summary>Of one loan. One that breaks off stays among them, since it may be in the midst of a part.</summary>
+    private sealed class Readers
+    {
+        private readonly Lock _gate = new();
+        private int _count = 1;
+
+        /// <summary>False: all have left.</summary>
+        internal bool TryJoin()
+        {
+            lock (_gate)
+            {
+                if (_count == 0)
+                    return false;
+                _count++;
+                return true;
+            }
+        }
+
+        /// <summary>Answers how many are left.</summary>
+        internal int Leave()
+        {
+            lock (_gate)
+                return --_count;
+        }
     }
 }

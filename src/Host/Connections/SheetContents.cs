@@ -12,10 +12,10 @@ internal sealed class SheetContents(TimeProvider time)
     /// <summary>Nobody asked for it for this long, and it is given up; twice as long at most.</summary>
     internal static readonly TimeSpan KeptFor = TimeSpan.FromSeconds(5);
 
-    /// <summary>Over this, contents are encoded for each who asks.</summary>
-    private const long MaxBytes = 64 * 1024 * 1024;
+    /// <summary>Over this, contents are encoded for each who asks, out of one loan. One that is out of date counts as long as somebody reads it (docs/adr/0109).</summary>
+    internal const long MaxBytes = 64 * 1024 * 1024;
 
-    private readonly Dictionary<Sheet, Kept> _latest = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<SheetNumber, Kept> _latest = [];
     private long _bytes;
 
     /// <summary>What the sheet holds now.</summary>
@@ -26,24 +26,18 @@ internal sealed class SheetContents(TimeProvider time)
     {
         // What has come to its end and is still there is left out, so the content is another then though nothing has changed.
         var isSettled = store.Expiry.NextDue > store.Now;
-        if (_latest.TryGetValue(sheet, out var kept))
+        if (_latest.TryGetValue(sheet.Number, out var kept))
         {
-            if (isSettled && kept.LastChange == sheet.LastChange && (!inOrder || kept.OrderStamp == sheet.Entries.OrderStamp))
-            {
-                kept.IsWanted = true;
-                return kept.Content;
-            }
-            Forget(sheet, kept);
+            kept.IsWanted = true;
+            if (isSettled && kept.IsOf(sheet, inOrder) && (kept.Shared ?? Again(kept)) is { } content)
+                return content;
+            Forget(sheet.Number, kept);
         }
         var source = new SheetContent(sheet, store);
-        var isKept = isSettled && _bytes + source.Bytes <= MaxBytes;
-        var content = new EncodedContent(source, isKept);
-        if (isKept)
-        {
-            _latest.Add(sheet, new(content, sheet.LastChange, sheet.Entries.OrderStamp));
-            _bytes += content.Bytes;
-        }
-        return content;
+        if (!isSettled)
+            return new(source);
+        _latest.Add(sheet.Number, kept = new(sheet, source));
+        return ShareIfRoom(kept, source);
     }
 
     /// <summary>Gives up, until it is cancelled, what nobody asks for any more.</summary>
@@ -66,20 +60,39 @@ internal sealed class SheetContents(TimeProvider time)
         return _latest.Count;
     }
 
-    private void Forget(Sheet sheet, Kept kept)
+    private EncodedContent? Again(Kept kept) => kept.Source.Again() is { } source ? ShareIfRoom(kept, source) : null;
+
+    private EncodedContent ShareIfRoom(Kept kept, SheetContent source)
     {
-        _latest.Remove(sheet);
-        _bytes -= kept.Content.Bytes;
+        var bytes = source.Bytes;
+        if (Volatile.Read(ref _bytes) + bytes > MaxBytes)
+            return new(source);
+        Interlocked.Add(ref _bytes, bytes);
+        return kept.Shared = new(source, released: () => Interlocked.Add(ref _bytes, -bytes));
     }
 
-    private sealed class Kept(EncodedContent content, LogIndex lastChange, long orderStamp)
+    private void Forget(SheetNumber sheet, Kept kept)
     {
-        internal EncodedContent Content => content;
+        _latest.Remove(sheet);
+        kept.Shared?.Release();
+    }
 
-        internal LogIndex LastChange => lastChange;
+    private sealed class Kept(Sheet of, SheetContent source)
+    {
+        /// <summary>Weak, since no limit counts a sheet that was dropped.</summary>
+        private readonly WeakReference<Sheet> _sheet = new(of);
+        private readonly LogIndex _lastChange = of.LastChange;
+        private readonly long _orderStamp = of.Entries.OrderStamp;
 
-        internal long OrderStamp => orderStamp;
+        internal SheetContent Source => source;
+
+        /// <summary>Null: there was no room for it.</summary>
+        internal EncodedContent? Shared { get; set; }
 
         internal bool IsWanted { get; set; } = true;
+
+        /// <summary>A state that replaces this node's has other sheets with the same numbers.</summary>
+        internal bool IsOf(Sheet sheet, bool inOrder)
+            => _sheet.TryGetTarget(out var known) && known == sheet && _lastChange == sheet.LastChange && (!inOrder || _orderStamp == sheet.Entries.OrderStamp);
     }
 }

@@ -50,7 +50,7 @@ internal static class WebSocketEndpoint
         var outbox = new Outbox(direct.Stream, services.Writers, services.OutboxLimits, cut.Abort);
         var keepAlive = new KeepAlive(outbox, cut.Abort);
         using var frames = new FrameReader(direct.Stream, direct.TakeReadAhead(), services.Settings.MaxMessageBytes, services.LargeMessages, services.MessageBuffers, outbox, keepAlive);
-        var connection = new ClientConnection(services, new(frames), outbox, keepAlive, cut.Abort);
+        var connection = new ClientConnection(services, new(frames, services.MessagesAside, TimeProvider.System), outbox, keepAlive, cut.Abort);
         cut.Connection = connection;
         services.Broadcaster.Remember(connection);
         if (services.IsStopping)

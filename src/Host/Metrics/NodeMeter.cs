@@ -46,6 +46,7 @@ internal sealed class NodeMeter : IDisposable
         _meter.CreateObservableCounter("advocache.refusals", services.Counts.ByCode, description: "By error code.");
         Counter("hits", "Gets here that found their key.", static now => now.Uses.Hits);
         Counter("misses", "Gets here that found no key.", static now => now.Uses.Misses);
+        Gauge("requests_behind_locks", "What requests take that stand behind a waiting lock, beyond 16 KiB for each client.", _ => services.MessagesAside.TakenBytes, "By");
         Counter("slow_clients", "Clients that were cut off because too much waited for them.", _ => services.Counts.TooSlow);
         Counter("writer_pauses", "How often a writer was slowed because clients of its sheet were far behind.", _ => services.Counts.WriterPauses);
         Counter("bcrypt.runs", "Passwords hashed here.", _ => services.Passwords.Runs);

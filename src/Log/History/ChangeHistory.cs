@@ -166,7 +166,7 @@ public sealed class ChangeHistory
             return;
         slot.EndsRun = true;
         trail.Runs.Enqueue(trail.OpenRun);
-        trail.OpenRun = default;
+        (trail.OpenRun, trail.Copied) = (default, null);
     }
 
     /// <summary>Forgets a change that is the oldest of its sheet, as the oldest of all always is.</summary>
@@ -180,7 +180,7 @@ public sealed class ChangeHistory
             _copies.Forget(trail.Runs.Dequeue());
         trail.Oldest = slot.NewerOfSheet;
         if (trail.Oldest == SlotPool.None)
-            (trail.Newest, trail.OpenRun) = (SlotPool.None, default);
+            (trail.Newest, trail.OpenRun, trail.Copied) = (SlotPool.None, default, null);
         else
             _slots[trail.Oldest].OlderOfSheet = SlotPool.None;
         Release(at);

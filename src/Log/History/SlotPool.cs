@@ -79,6 +79,9 @@ internal sealed class Trail
     /// <summary>The changes behind them; the default if there are none.</summary>
     internal ChangeRun OpenRun { get; set; }
 
+    /// <summary>What <see cref="RunCopies"/> has copied of them. It ends with the run.</summary>
+    internal OpenRunCopy? Copied { get; set; }
+
     /// <summary>Every change of the sheet after this index is there; all of them of a sheet that was made before this node's eyes.</summary>
     internal LogIndex CompleteAfter { get; set; }
 }

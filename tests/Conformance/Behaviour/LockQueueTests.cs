@@ -287,5 +287,6 @@ public sealed class LockQueueTests(ThreeNodes three)
 
         Assert.Equal("[]", (await owner.Ask(new { action = "locks" })).Raw("value"));
         Assert.Equal(1, (await owner.Dump()).Number("count"));
+        Assert.Equal(0, (await node.Metrics())["advocache_requests_behind_locks_bytes"]);
     }
 }

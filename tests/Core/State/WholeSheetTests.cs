@@ -63,9 +63,9 @@ public sealed class WholeSheetTests
         scene.When(Order.DeleteByPrefix(""), Ann);
 
         List<(string, string, Moment)> read = [];
-        while (live.Left > 0)
+        for (var cursor = live.Start; cursor.Left > 0;)
         {
-            var (content, end) = live.Read();
+            var (content, end) = live.Read(ref cursor);
             read.Add((content.Key.Plain(), content.Value.Plain(), end));
         }
         live.Return();

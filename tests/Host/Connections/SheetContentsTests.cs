@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 using System.Text;
 using AdvoCache.Core;
 using AdvoCache.Host.Connections;
@@ -56,7 +57,7 @@ public sealed class SheetContentsTests
     {
         for (var i = 0; i < 5_000; i++)
             Set($"key {i}", $"\"{new string('x', 100)}{i}\"");
-        var alone = Read(new EncodedContent(new(Sheet, _store), isShared: false));
+        var alone = Read(new EncodedContent(new(Sheet, _store)));
         var shared = Content();
         var readers = Enumerable.Range(0, 8).Select(_ => Task.Run(() => Read(shared)));
         Assert.All(await Task.WhenAll(readers), read => Assert.Equal(alone, read));
@@ -86,6 +87,74 @@ public sealed class SheetContentsTests
         Assert.Equal(1, _contents.ForgetUnwanted());
         Assert.Equal(0, _contents.ForgetUnwanted());
         Assert.NotSame(first, Content());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void What_is_out_of_date_counts_until_its_last_reader_has_it_or_is_gone(bool isGone)
+    {
+        Set("large", new('1', (int)(SheetContents.MaxBytes / 2)));
+        using CancellationTokenSource quickOver = new(), slowOver = new();
+        var quick = new SheetStateMessage(Content(), _store.Index, [], quickOver.Token);
+        var slow = new DumpMessage(Content(), _store.Index, [], slowOver.Token);
+        Set("a", "3");
+        WriteAll(quick);
+        quickOver.Cancel();
+        Assert.NotSame(Content(), Content());
+
+        if (isGone)
+            slowOver.Cancel();
+        else
+            WriteAll(slow);
+        Assert.Same(Content(), Content());
+    }
+
+    [Fact]
+    public void Without_room_those_who_ask_together_read_one_loan_until_the_last_has_all()
+    {
+        Set("large", new('1', (int)SheetContents.MaxBytes - 10_000));
+        Content().Hold();
+        _store.Apply(new Delete("large"u8.ToArray()), Ann);
+        for (var i = 0; i < 5_000; i++)
+            Set($"key {i}", "1");
+        var whole = Read(Content());
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        var crowd = Enumerable.Range(0, 200).Select(_ => Content()).ToList();
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 500_000);
+        Assert.NotSame(crowd[0], crowd[1]);
+        for (var i = 0; i < crowd.Count; i++)
+        {
+            Set($"key {i}", "2");
+            Assert.Equal(whole, Read(crowd[i]));
+        }
+    }
+
+    [Fact]
+    public void A_sheet_that_is_dropped_is_not_kept()
+    {
+        var sheet = AskAndDrop();
+        GC.Collect();
+        Assert.False(sheet.IsAlive);
+        Assert.Equal(1, _contents.ForgetUnwanted());
+
+        [MethodImpl(MethodImplOptions.NoInlining)]
+        WeakReference AskAndDrop()
+        {
+            Read(Content());
+            var weak = new WeakReference(Sheet);
+            _store.Apply(new CloseSession(0), Ann);
+            _store.ClearEvents();
+            return weak;
+        }
+    }
+
+    private static void WriteAll(ContentMessage message)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        while (message.WritePart(output))
+            output.ResetWrittenCount();
     }
 
     private static string Read(EncodedContent content)

@@ -24,6 +24,29 @@ public sealed class RunCopiesTests
     }
 
     [Fact]
+    public void Of_the_newest_run_only_what_is_missed_is_copied_and_once()
+    {
+        const int ValueBytes = 10_000;
+        var scene = new HistoryScene();
+        var indexes = Enumerable.Range(0, 5).Select(_ => scene.Set("s", "k", new('1', ValueBytes))).ToList();
+        List<MissedChanges> told = [];
+
+        Assert.Equal(2, CopiedFor(indexes[2]));
+        Assert.Equal(0, CopiedFor(indexes[3]));
+        scene.Set("s", "k", new('2', ValueBytes));
+        Assert.Equal(1, CopiedFor(indexes[2]));
+        Assert.Equal([2, 1, 3], told.Select(static missed => missed.Count()));
+
+        long CopiedFor(LogIndex since)
+        {
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            Assert.True(scene.History.TryCollect(scene.Sheet("s"), since, out var missed));
+            told.Add(missed);
+            return (GC.GetAllocatedBytesForCurrentThread() - before) / ValueBytes;
+        }
+    }
+
+    [Fact]
     public void After_a_restart_a_slot_does_not_stand_for_what_was_copied_from_it_before()
     {
         var scene = new HistoryScene();
