@@ -15,7 +15,7 @@ public sealed class EvictionTests
         await using var one = await OneNode.StartAsync(folder.Path, capacity: Keys, time: time);
         await Task.WhenAll(Enumerable.Range(0, Keys).Select(key => one.Set($"{key}", "1", ttlMs: 600_000)));
 
-        one.Node.Clock.StandAt(one.Node.Clock.Now.After(600_000));
+        one.Node.Clock.Follow(one.Node.Status().Term, one.Node.Clock.Now.After(600_000));
         await one.Set("0", "1", ttlMs: 1);
 
         await time.Paused.Task.WaitAsync(Eventually.DefaultTimeout);
