@@ -63,6 +63,8 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
     /// <summary>The changes of the sheet that its client has open. What the feed has for it comes before all that is queued here later.</summary>
     internal SheetFeed? Feed { get; set; }
 
+    internal bool IsInCrowd => Feed is { IsCrowded: true };
+
     /// <summary>How much of what waits in the feed it has taken; the feed's note.</summary>
     internal int TakenOfFeed { get; set; }
 
@@ -466,7 +468,7 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
         if (_bytesOfTurn < OutboxWriters.TurnBytes)
             return Task.CompletedTask;
         _bytesOfTurn = 0;
-        return writers.NextTurnAsync();
+        return writers.NextTurnAsync(this);
     }
 
     private ValueTask WriteInTurnAsync(ReadOnlyMemory<byte> bytes)

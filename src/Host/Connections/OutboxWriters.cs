@@ -6,6 +6,7 @@ namespace AdvoCache.Host.Connections;
 /// <summary>
 /// The threads on which outboxes are written: a few that go from one to the next, rather than one for each, since waking a thread costs more
 /// than most writes. What is queued meanwhile leaves in the same write.
+/// The clients of crowded sheets stand in one line and all others in another, and the two are served in turn (docs/adr/0110).
 /// </summary>
 internal sealed class OutboxWriters : IThreadPoolWorkItem
 {
@@ -16,7 +17,8 @@ internal sealed class OutboxWriters : IThreadPoolWorkItem
     private static readonly int MaxThreads = Math.Max(1, Environment.ProcessorCount / 2);
 
     /// <summary>Outboxes, and the next turns of those that have had one.</summary>
-    private readonly ConcurrentQueue<object> _due = new();
+    private readonly ConcurrentQueue<object> _ofCrowds = new();
+    private readonly ConcurrentQueue<object> _others = new();
     private int _threads;
 
     internal PartBuffers Parts { get; } = new();
@@ -24,17 +26,19 @@ internal sealed class OutboxWriters : IThreadPoolWorkItem
     /// <summary>For each <see cref="CopyBuffer"/>. It keeps 16 MiB at most; the shared pool keeps too few for a burst.</summary>
     internal ArrayPool<byte> Blocks { get; init; } = ArrayPool<byte>.Create(CopyBuffer.BlockBytes, maxArraysPerBucket: 256);
 
+    private bool IsAnyDue => !_others.IsEmpty || !_ofCrowds.IsEmpty;
+
     internal void Write(Outbox outbox)
     {
-        _due.Enqueue(outbox);
+        Line(outbox.IsInCrowd).Enqueue(outbox);
         WakeAnother();
     }
 
-    /// <summary>Is completed by a writer's thread, behind all outboxes that wait for one now.</summary>
-    internal Task NextTurnAsync()
+    /// <summary>Is completed by a writer's thread, behind all outboxes that stand in its line now.</summary>
+    internal Task NextTurnAsync(Outbox outbox)
     {
         var turn = new TaskCompletionSource();
-        _due.Enqueue(turn);
+        Line(outbox.IsInCrowd).Enqueue(turn);
         WakeAnother();
         return turn.Task;
     }
@@ -48,13 +52,13 @@ internal sealed class OutboxWriters : IThreadPoolWorkItem
         return threads < MaxThreads && Interlocked.CompareExchange(ref _threads, threads + 1, threads) == threads;
     }
 
-    /// <summary>Writes what waits by now, no more, and leaves.</summary>
-    internal void WriteHere()
+    /// <summary>Writes until those are served who stand in one of the lines by now, and leaves.</summary>
+    internal void WriteHere(bool crowded)
     {
-        for (var waiting = _due.Count; waiting > 0 && _due.TryDequeue(out var next); waiting--)
-            Serve(next);
+        for (var waiting = Line(crowded).Count; waiting > 0; waiting--)
+            ServeBoth();
         Interlocked.Decrement(ref _threads);
-        if (!_due.IsEmpty)
+        if (IsAnyDue)
             WakeAnother();
     }
 
@@ -62,16 +66,26 @@ internal sealed class OutboxWriters : IThreadPoolWorkItem
     {
         do
         {
-            while (_due.TryDequeue(out var next))
-                Serve(next);
+            while (IsAnyDue)
+                ServeBoth();
             Interlocked.Decrement(ref _threads);
             // Whoever queued before the decrement may have counted on this thread.
         }
-        while (!_due.IsEmpty && TryJoin());
+        while (IsAnyDue && TryJoin());
     }
 
-    private static void Serve(object next)
+    private ConcurrentQueue<object> Line(bool crowded) => crowded ? _ofCrowds : _others;
+
+    private void ServeBoth()
     {
+        Serve(_others);
+        Serve(_ofCrowds);
+    }
+
+    private static void Serve(ConcurrentQueue<object> line)
+    {
+        if (!line.TryDequeue(out var next))
+            return;
         if (next is Outbox outbox)
             outbox.Write();
         else

@@ -8,11 +8,11 @@ namespace AdvoCache.Host.Fanout;
 /// </summary>
 internal sealed class Deliveries(TimeProvider time, OutboxWriters writers) : IDisposable
 {
-    private readonly DeliveryLane _small = new(time, writers, overtakes: true);
-    private readonly DeliveryLane _crowded = new(time, writers, overtakes: false);
+    private readonly DeliveryLane _small = new(time, writers, crowded: false);
+    private readonly DeliveryLane _crowded = new(time, writers, crowded: true);
 
     /// <summary>To be called when the change is in the feed.</summary>
-    internal void Add(SheetFeed feed) => (feed.Subscribers <= DeliveryLane.MostHere ? _small : _crowded).Add(feed);
+    internal void Add(SheetFeed feed) => (feed.IsCrowded ? _crowded : _small).Add(feed);
 
     /// <summary>To be called when an entry is applied to its end.</summary>
     internal void Go()

@@ -20,7 +20,7 @@ internal sealed class DeliveryLane : IDisposable
     private readonly Lock _gate = new();
     private readonly TimeProvider _time;
     private readonly OutboxWriters _writers;
-    private readonly bool _overtakes;
+    private readonly bool _crowded;
     private readonly ITimer _timer;
     private List<SheetFeed> _due = [];
     private List<SheetFeed> _delivering = [];
@@ -30,12 +30,12 @@ internal sealed class DeliveryLane : IDisposable
 
     /// <param name="time">For the pauses.</param>
     /// <param name="writers">Of all outboxes.</param>
-    /// <param name="overtakes">Whether the timer's thread writes past their line while they are busy.</param>
-    internal DeliveryLane(TimeProvider time, OutboxWriters writers, bool overtakes)
+    /// <param name="crowded">Whether its sheets are.</param>
+    internal DeliveryLane(TimeProvider time, OutboxWriters writers, bool crowded)
     {
         _time = time;
         _writers = writers;
-        _overtakes = overtakes;
+        _crowded = crowded;
         _timer = time.CreateTimer(static lane => ((DeliveryLane)lane!).AfterPause(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
@@ -85,9 +85,9 @@ internal sealed class DeliveryLane : IDisposable
             TakeDue();
         }
         var writesHere = _writers.TryJoin();
-        Deliver(directly: _overtakes && !writesHere);
+        Deliver(directly: false);
         if (writesHere)
-            _writers.WriteHere();
+            _writers.WriteHere(_crowded);
         _timer.Change(Pause, Timeout.InfiniteTimeSpan);
     }
 

@@ -46,6 +46,9 @@ internal sealed class SheetFeed
 
     internal bool HasMany => _subscribers.Count >= SharedAmong;
 
+    /// <summary>Whether a round of its clients takes so long that others are not to wait for it.</summary>
+    internal bool IsCrowded => _subscribers.Count > DeliveryLane.MostHere;
+
     /// <summary>Whether anybody but this client would hear a change.</summary>
     internal bool IsHeardBeside(Outbox? sender) => _subscribers.Count > 1 || (_subscribers.Count == 1 && !ReferenceEquals(_subscribers[0], sender));
 

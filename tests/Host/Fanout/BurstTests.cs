@@ -66,7 +66,7 @@ public sealed class BurstTests
         client.Write();
         Assert.Equal(1, socket.Length / OutboxWriters.TurnBytes);
 
-        _writers.WriteHere();
+        _writers.WriteHere(crowded: false);
         await client.Ended;
         Assert.Equal(Turns, socket.Length / OutboxWriters.TurnBytes);
     }
@@ -84,7 +84,7 @@ public sealed class BurstTests
         for (var step = 0; step < steps; step++)
         {
             if (step == steps / 2)
-                _writers.WriteHere();
+                _writers.WriteHere(crowded: false);
             while (here.Count < SheetFeed.SharedAmong - 1 || (here.Count <= SheetFeed.SharedAmong && random.Next(100) == 0))
             {
                 var socket = new MemoryStream();

@@ -92,13 +92,36 @@ public sealed class DeliveriesTests : IDisposable
 
         Tell("a");
         Assert.Equal("a", await _client.Next());
-        Tell("b");
-        _time.Advance(DeliveryLane.Pause);
-        Assert.Equal("b", await _client.Next());
 
         Assert.DoesNotContain(crowd, static client => client.HasMore);
-        _writers.WriteHere();
+        _writers.WriteHere(crowded: true);
         Assert.All(await Task.WhenAll(crowd.Select(static client => client.Next())), static heard => Assert.Equal("x", heard));
+    }
+
+    [Fact]
+    public async Task The_writers_serve_a_crowd_and_the_others_in_turn()
+    {
+        using var written = new MemoryStream();
+        var crowded = new SheetFeed();
+        Join(crowded, DeliveryLane.MostHere);
+        while (_writers.TryJoin())
+        {
+            // All of them are busy.
+        }
+        var ends = new List<Task>();
+        foreach (var name in "XYZab")
+        {
+            var outbox = new Outbox(written, _writers, new(long.MaxValue), static () => { });
+            (char.IsUpper(name) ? crowded : _feed).Join(outbox);
+            outbox.Text([(byte)name]);
+            outbox.Finish();
+            ends.Add(outbox.Ended);
+        }
+
+        _writers.WriteHere(crowded: false);
+
+        await Task.WhenAll(ends).WaitAsync(TimeSpan.FromSeconds(10));
+        Assert.Equal("aXbYZ", FeedClient.PayloadsOf(written.ToArray()));
     }
 
     [Fact]
