@@ -104,6 +104,8 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
                 comparison.FanOut(FanOuts.Where(work => IsWanted(work.Name)));
             if (works.Contains("bursts"))
                 comparison.FanOut(Bursts.Where(work => IsWanted(work.Name)));
+            if (works.Contains("libraries"))
+                await comparison.LibrariesAsync(LibraryWork.All.Where(work => IsWanted(work.Name)));
             if (works.Contains("interleaved"))
                 await comparison.InterleavedAsync(PacedFanOut);
             if (targets.OfType<AdvoCacheTarget>().FirstOrDefault(static target => target.Nodes > 1) is { } cluster)

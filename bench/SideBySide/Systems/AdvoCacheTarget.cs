@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using AdvoCache.Bench.Dialects;
+using AdvoCache.Bench.Libraries;
 using AdvoCache.Bench.Load;
 
 namespace AdvoCache.Bench.Systems;
@@ -28,12 +29,14 @@ internal sealed class AdvoCacheTarget(string name, string program, int nodes, Pl
     internal override Connection FanOutClient(int run, int number, ILoad load)
         => new(number, new AdvoCacheDialect(FanOutSheet(run)), Loopback(PortOf(Leader + number)), load);
 
+    internal override IClientLibrary Library(int run) => new AdvoCacheLibrary(AddressOf(Leader), SheetOf(run, 0));
+
     internal static string SheetOf(int run, int number) => $"bench-{run}-{number}";
 
     internal static string FanOutSheet(int run) => $"bench-{run}";
 
     /// <summary>For clients, of a node that does not lead if there are several.</summary>
-    internal Uri FollowerAddress => new($"ws://127.0.0.1:{PortOf(Leader + 1)}/ws");
+    internal Uri FollowerAddress => AddressOf(Leader + 1);
 
     internal async Task<JsonElement> StatusAsync(int node)
         => JsonDocument.Parse(await Http.GetStringAsync(new Uri($"http://127.0.0.1:{PortOf(node)}/status"))).RootElement;
@@ -58,6 +61,8 @@ internal sealed class AdvoCacheTarget(string name, string program, int nodes, Pl
         Placement.Follower => Leader + 1 + (number % (Nodes - 1)),
         _ => number,
     };
+
+    private Uri AddressOf(int node) => new($"ws://127.0.0.1:{PortOf(node)}/ws");
 
     private string DataOf(int node) => Path.Combine(DataDirectory, $"{Path.GetFileName(Scratch)}-n{node + 1}");
 

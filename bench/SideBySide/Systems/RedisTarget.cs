@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net.Sockets;
 using AdvoCache.Bench.Dialects;
+using AdvoCache.Bench.Libraries;
 using AdvoCache.Bench.Load;
 
 namespace AdvoCache.Bench.Systems;
@@ -46,6 +47,8 @@ internal sealed class RedisTarget(bool wait, string scratch) : Target(wait ? "re
     /// <summary>Subscribers on the primary and its replicas; what is published at the primary reaches them all.</summary>
     internal override Connection FanOutClient(int run, int number, ILoad load)
         => new(number, number == 0 ? RedisDialect.Publisher : RedisDialect.Subscriber, Loopback(_ports[number % _ports.Length]), load);
+
+    internal override IClientLibrary Library(int run) => new RedisLibrary(Loopback(_ports[0]));
 
     private string Port(int server) => _ports[server].ToString(CultureInfo.InvariantCulture);
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using AdvoCache.Bench.Libraries;
 using AdvoCache.Bench.Load;
 
 namespace AdvoCache.Bench.Systems;
@@ -36,6 +37,9 @@ internal abstract class Target(string name, string scratch) : IAsyncDisposable
 
     /// <summary>A client at a node that does not lead.</summary>
     internal virtual Connection FollowerClient(int run, int number, ILoad load) => throw new NotSupportedException();
+
+    /// <summary>Its .NET client, at the node that leads.</summary>
+    internal virtual IClientLibrary Library(int run) => throw new NotSupportedException();
 
     /// <summary>Kills what leads, with signal 9.</summary>
     internal virtual void KillLeader() => throw new NotSupportedException();

@@ -21,6 +21,17 @@ internal sealed class Comparison(IReadOnlyList<Target> targets, Results results,
             Repeat(work.Name, FanOutWork.Suits, target => work.Measure(target, meter));
     }
 
+    /// <summary>On a thread of its own: the libraries need those of the pool.</summary>
+    internal Task LibrariesAsync(IEnumerable<LibraryWork> works) => Task.Factory.StartNew(
+        () =>
+        {
+            foreach (var work in works)
+                Repeat(work.Name, LibraryWork.Suits, target => work.Measure(target, meter));
+        },
+        CancellationToken.None,
+        TaskCreationOptions.LongRunning,
+        TaskScheduler.Default);
+
     /// <summary>A paced fan-out of AdvoCache's builds and Redis, write by write: the machine's speed drifts too much for turns of seconds to tell a few hundredths (docs/adr/0069).</summary>
     internal async Task InterleavedAsync(FanOutWork work)
     {

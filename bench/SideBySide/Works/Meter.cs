@@ -19,15 +19,17 @@ internal sealed class Meter(TimeSpan warmUp, TimeSpan counted)
     /// <summary>The same, but counting for no less than this.</summary>
     internal Meter ForAtLeast(TimeSpan least) => counted < least ? new(warmUp, least) : this;
 
-    internal Sample Measure(string work, Target target, LoadRun run, ILoad load, Latencies latencies)
+    internal Sample Measure(string work, Target target, LoadRun run, ILoad load, Latencies latencies) => Measure(work, target, latencies, span => run.Run(load, span));
+
+    internal Sample Measure(string work, Target target, Latencies latencies, Action<TimeSpan> runFor)
     {
         _ = target.TakePrinted();
         var counters = KernelCounters.Read();
         using var hiccups = new HiccupMeter();
-        run.Run(load, warmUp);
+        runFor(warmUp);
         var (servers, generator, stolen) = (target.ProcessorSeconds, ProcessorTime.OfThisProcess, ProcessorTime.Stolen);
         latencies.Start();
-        run.Run(load, counted);
+        runFor(counted);
         latencies.Stop();
         servers = target.ProcessorSeconds - servers;
         generator = ProcessorTime.OfThisProcess - generator;
