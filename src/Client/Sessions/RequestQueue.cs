@@ -1,3 +1,4 @@
+using System.Threading.Channels;
 using AdvoCache.Client.Wire;
 
 namespace AdvoCache.Client.Sessions;
@@ -10,7 +11,9 @@ internal sealed class RequestQueue(int maxPending, TimeProvider time)
 {
     private readonly Lock _gate = new();
     private readonly LinkedList<PendingRequest> _requests = [];
-    private readonly SemaphoreSlim _unsent = new(0, 1);
+
+    /// <summary>Unlike a semaphore it wakes the sender behind the other work of the thread pool, so that more requests leave together.</summary>
+    private readonly Channel<bool> _unsent = Channel.CreateBounded<bool>(1);
     private LinkedListNode<PendingRequest>? _nextUnsent;
     private AdvoCacheException? _closed;
 
@@ -36,7 +39,9 @@ internal sealed class RequestQueue(int maxPending, TimeProvider time)
             request.Deadline = time.GetTimestamp() + (long)(timeout.TotalSeconds * time.TimestampFrequency);
             request.Begin();
             var node = _requests.AddLast(request);
-            _nextUnsent ??= node;
+            if (_nextUnsent is not null)
+                return;
+            _nextUnsent = node;
             Wake();
         }
     }
@@ -54,7 +59,7 @@ internal sealed class RequestQueue(int maxPending, TimeProvider time)
         }
     }
 
-    internal Task WaitForUnsentAsync(CancellationToken token) => _unsent.WaitAsync(token);
+    internal ValueTask<bool> WaitForUnsentAsync(CancellationToken token) => _unsent.Reader.ReadAsync(token);
 
     /// <summary>Gives an answer to the oldest request. False: none was sent.</summary>
     internal bool TryAnswer(in ServerMessage reply)
@@ -159,9 +164,5 @@ internal sealed class RequestQueue(int maxPending, TimeProvider time)
             request.Failed(new(why.Code, why.Message, maybe: request.IsSent || request.MayHaveHappened, cause: why));
     }
 
-    private void Wake()
-    {
-        if (_unsent.CurrentCount == 0)
-            _unsent.Release();
-    }
+    private void Wake() => _unsent.Writer.TryWrite(true);
 }

@@ -12,6 +12,9 @@ namespace AdvoCache.Client.Sessions;
 /// </summary>
 internal sealed class SheetSession(AdvoCacheClientOptions options, NearCache cache, RequestQueue requests, ClientMetrics metrics, ILogger logger)
 {
+    /// <summary>No more requests join a write that has so much.</summary>
+    private const int BatchBytes = 48 * 1024;
+
     private static readonly TimeSpan FirstDelay = TimeSpan.FromMilliseconds(50);
 
     /// <summary>A sheet that was followed for so long starts the pauses anew.</summary>
@@ -153,11 +156,14 @@ internal sealed class SheetSession(AdvoCacheClientOptions options, NearCache cac
     {
         if (_catchesUp)
             await socket.SendAsync(RequestWriter.Stats(), token).ConfigureAwait(false);
-        while (true)
+        for (List<byte[]> batch = []; !token.IsCancellationRequested; batch.Clear())
         {
-            while (requests.TakeUnsent() is { } request)
-                await socket.SendAsync(request.Message, token).ConfigureAwait(false);
-            await requests.WaitForUnsentAsync(token).ConfigureAwait(false);
+            for (var bytes = 0; bytes < BatchBytes && batch.Count < TextFrames.MaxMessages && requests.TakeUnsent() is { } request; bytes += request.Message.Length)
+                batch.Add(request.Message);
+            if (batch.Count > 0)
+                await socket.SendTogetherAsync(batch, token).ConfigureAwait(false);
+            else
+                await requests.WaitForUnsentAsync(token).ConfigureAwait(false);
         }
     }
 

@@ -1,5 +1,3 @@
-using System.Buffers;
-using System.Text.Encodings.Web;
 using System.Text.Json;
 using AdvoCache.Client.Sessions;
 
@@ -8,8 +6,6 @@ namespace AdvoCache.Client.Wire;
 /// <summary>Writes requests as the protocol has them.</summary>
 internal static class RequestWriter
 {
-    private static readonly JsonWriterOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, SkipValidation = true };
-
     /// <param name="options">Name the sheet.</param>
     /// <param name="from">Where to begin to hear of it; null: nothing is heard but answers.</param>
     /// <param name="replaces">The session that is to end with that; null: none.</param>
@@ -42,14 +38,18 @@ internal static class RequestWriter
 
     internal static byte[] Stats() => Write("stats", static _ => { });
 
-    internal static byte[] Set(string key, ReadOnlyMemory<byte> value, SetOptions options) => Write("set", json =>
+    /// <summary>The value is copied once, into the place of a digit.</summary>
+    internal static byte[] Set(string key, ReadOnlySpan<byte> value, SetOptions options)
     {
-        json.WriteString("key", key);
-        json.WritePropertyName("value");
-        json.WriteRawValue(value.Span, skipInputValidation: true);
-        WriteLifetime(json, options);
-        WriteCondition(json, options.IfVersion, options.Fence);
-    });
+        var draft = RequestDraft.Begin("set");
+        draft.Json.WriteString("key"u8, key);
+        draft.Json.WriteNumber("value"u8, 0);
+        var behindDigit = draft.Length;
+        WriteLifetime(draft.Json, options);
+        WriteCondition(draft.Json, options.IfVersion, options.Fence);
+        var around = draft.End();
+        return [.. around[..(behindDigit - 1)], .. value, .. around[behindDigit..]];
+    }
 
     internal static byte[] SetNull(string key, SetOptions options) => Write("set_null", json =>
     {
@@ -136,13 +136,8 @@ internal static class RequestWriter
 
     private static byte[] Write(string action, Action<Utf8JsonWriter> fields)
     {
-        var bytes = new ArrayBufferWriter<byte>(256);
-        using var json = new Utf8JsonWriter(bytes, Plain);
-        json.WriteStartObject();
-        json.WriteString("action", action);
-        fields(json);
-        json.WriteEndObject();
-        json.Flush();
-        return bytes.WrittenSpan.ToArray();
+        var draft = RequestDraft.Begin(action);
+        fields(draft.Json);
+        return draft.End().ToArray();
     }
 }

@@ -13,6 +13,7 @@ internal sealed class SheetSocket : IAsyncDisposable
 
     private readonly ClientWebSocket _socket = new();
     private ArrayBufferWriter<byte> _buffer = new(ReadBytes);
+    private SharedStream? _stream;
 
     private SheetSocket(TimeSpan keepAliveTimeout)
     {
@@ -31,7 +32,14 @@ internal sealed class SheetSocket : IAsyncDisposable
         var socket = new SheetSocket(keepAliveTimeout);
         try
         {
-            await socket._socket.ConnectAsync(node, token).ConfigureAwait(false);
+            // Behind a proxy or a redirect there are several streams. The last is the WebSocket's, and outlives the handler.
+            using var http = new HttpMessageInvoker(new SocketsHttpHandler
+            {
+                UseCookies = false,
+                PooledConnectionLifetime = TimeSpan.Zero,
+                PlaintextStreamFilter = (connection, _) => new(socket._stream = new(connection.PlaintextStream)),
+            });
+            await socket._socket.ConnectAsync(node, http, token).ConfigureAwait(false);
             return socket;
         }
         catch
@@ -43,6 +51,10 @@ internal sealed class SheetSocket : IAsyncDisposable
 
     internal ValueTask SendAsync(ReadOnlyMemory<byte> message, CancellationToken token)
         => _socket.SendAsync(message, WebSocketMessageType.Text, endOfMessage: true, token);
+
+    /// <inheritdoc cref="SharedStream.WriteMessagesAsync"/>
+    internal ValueTask SendTogetherAsync(List<byte[]> messages, CancellationToken token)
+        => (_stream ?? throw new InvalidOperationException("It is not connected.")).WriteMessagesAsync(messages, token);
 
     /// <summary>The next message, valid until the next is asked for; empty when the server has closed.</summary>
     internal async ValueTask<ReadOnlyMemory<byte>> ReceiveAsync(CancellationToken token)

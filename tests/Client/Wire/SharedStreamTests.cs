@@ -1,0 +1,69 @@
+using System.Net.WebSockets;
+using AdvoCache.Client.Wire;
+
+namespace AdvoCache.Tests.Client.Wire;
+
+/// <summary>What is written is judged by the WebSocket of .NET.</summary>
+public sealed class SharedStreamTests
+{
+    [Fact]
+    public async Task Messages_of_every_length_leave_whole_and_in_one_write()
+    {
+        var random = new Random(1);
+        List<byte[]> messages = [.. Enumerable.Range(0, 200).Concat([65_535, 65_536, 1_000_003, 1]).Select(length => random.GetItems("abcdefg"u8, length))];
+        using var line = new Line(Task.CompletedTask);
+        using var stream = new SharedStream(line);
+
+        await stream.WriteMessagesAsync(messages, CancellationToken.None);
+
+        Assert.Equal(1, line.Writes);
+        line.Position = 0;
+        using var server = WebSocket.CreateFromStream(line, new() { IsServer = true });
+        var buffer = new byte[line.Length];
+        foreach (var message in messages)
+        {
+            var got = await server.ReceiveAsync(buffer, CancellationToken.None);
+            Assert.True(got is { EndOfMessage: true, MessageType: WebSocketMessageType.Text });
+            Assert.Equal(message, buffer[..got.Count]);
+        }
+        Assert.Equal(line.Length, line.Position);
+    }
+
+    [Fact]
+    public void Equal_messages_have_other_masks()
+    {
+        var frames = new byte[3 * 7];
+        Assert.Equal(frames.Length, TextFrames.Write([[1], [1], [1]], frames));
+        Assert.Distinct(frames.Chunk(7).Select(Convert.ToHexString));
+    }
+
+    [Fact]
+    public async Task A_goodbye_is_one_write_behind_the_one_under_way_and_the_last()
+    {
+        var taken = new TaskCompletionSource();
+        using var line = new Line(taken.Task);
+        using var stream = new SharedStream(line);
+        using var client = WebSocket.CreateFromStream(stream, new());
+        var before = stream.WriteMessagesAsync([[1]], CancellationToken.None).AsTask();
+        var goodbye = client.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, CancellationToken.None);
+        Assert.Equal(1, line.Writes);
+
+        taken.SetResult();
+
+        await Task.WhenAll(before, goodbye);
+        await Assert.ThrowsAsync<IOException>(() => stream.WriteMessagesAsync([[1]], CancellationToken.None).AsTask());
+        Assert.Equal(2, line.Writes);
+    }
+
+    private sealed class Line(Task taken) : MemoryStream
+    {
+        internal int Writes { get; private set; }
+
+        public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+        {
+            Writes++;
+            Write(buffer.Span);
+            return new(taken);
+        }
+    }
+}
