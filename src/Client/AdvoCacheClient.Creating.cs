@@ -15,7 +15,7 @@ public sealed partial class AdvoCacheClient
     private const string FreshMark = "\u0000fresh";
     private const string CreatingLock = "\u0000create:";
 
-    /// <summary>For the lock of a stale value that another makes anew: each question is a connection of its own.</summary>
+    /// <summary>For a stale value that another makes anew, or whose factory has failed. Otherwise every read would ask the cluster, or a source that is down.</summary>
     private static readonly TimeSpan AskAgainAfter = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<string, Creation> _creating = new(StringComparer.Ordinal);
@@ -299,18 +299,21 @@ public sealed partial class AdvoCacheClient
         catch (Exception failure)
         {
             _logger.RefreshFailed(failure);
+            await PauseAsync().ConfigureAwait(false);
         }
         finally
         {
             _creating.TryRemove(new(FreshKey(key), refreshing));
         }
 
+        Task PauseAsync() => Task.Delay(AskAgainAfter, _options.Time);
+
         async Task RefreshUnderLockAsync()
         {
             var locking = new LockOptions { TimeToLive = options.LockTimeToLive, Wait = TimeSpan.Zero };
             if (await LockCreationAsync(key, locking, _closing.Token).ConfigureAwait(false) is not { } held)
             {
-                await Task.Delay(AskAgainAfter, _options.Time, _closing.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await PauseAsync().ConfigureAwait(false);
                 return;
             }
             await using (held.ConfigureAwait(false))

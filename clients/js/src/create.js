@@ -12,7 +12,7 @@ const CREATING_LOCK = '\u0000create:';
 const FRESH_MARK = '\u0000fresh';
 /** How much longer than it is ready to wait a caller stays for the cluster's answer, if there is a connection. */
 const ANSWER_MS = 2_000;
-/** For the lock of a stale value that another makes anew: each question is a connection of its own. */
+/** For a stale value that another makes anew, or whose factory has failed. Otherwise every read would ask the cluster, or a source that is down. */
 const ASK_AGAIN_MS = 1_000;
 const MAX_JITTER = 0.2;
 
@@ -231,16 +231,21 @@ export class Creations {
             .catch((failure) => {
                 if (!this.#closing.isClosed)
                     this.#refreshFailed(key, failure);
+                return this.#pauseRefreshing();
             })
             .finally(() => this.#refreshing.delete(key));
+    }
+
+    async #pauseRefreshing() {
+        const { signal, unlink } = this.#closing.link();
+        await pause(ASK_AGAIN_MS, signal);
+        unlink();
     }
 
     async #refreshUnderLock(key, factory, how) {
         const held = await this.#lock(key, { ttlSeconds: how.lockTtlSeconds, waitMs: 0 });
         if (!held) {
-            const { signal, unlink } = this.#closing.link();
-            await pause(ASK_AGAIN_MS, signal);
-            unlink();
+            await this.#pauseRefreshing();
             return;
         }
         // One that hangs must not keep all others from making it.

@@ -475,12 +475,14 @@ test('A refresh that fails is told, keeps the old value, and is tried again', as
     await client.set('k', 'old');
     const how = { ttlSeconds: 600, staleForSeconds: 600 };
 
+    const began = performance.now();
     assert.equal(await client.getOrCreate('k', () => { throw new Error('no database'); }, how), 'old');
     await until('it is told', () => told.length > 0);
     assert.deepEqual(told, [['k', 'no database']]);
     assert.equal(client.get('k'), 'old');
 
     await until('the next one makes it', async () => (await client.getOrCreate('k', () => 'new', how)) === 'new');
+    assert.ok(performance.now() - began > 900, 'not before the pause');
 });
 
 test('Whoever gives up neither waits nor keeps others waiting', async (t) => {

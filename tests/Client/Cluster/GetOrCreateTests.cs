@@ -149,7 +149,30 @@ public sealed class GetOrCreateTests(SingleNodeFixture fixture) : ClientTest, IC
         await setting;
     }
 
-    /// <summary>Each question is a connection of its own.</summary>
+    [Fact]
+    public async Task A_refresh_that_fails_is_tried_again_only_after_a_pause()
+    {
+        var (time, calls) = (new FakeTimeProvider(), 0);
+        await using var client = await AdvoCacheClient.ConnectAsync(OptionsFor([fixture.Node], NewSheet()) with { Time = time });
+        await client.SetAsync("k", "stale");
+        await Eventually.Until("it has failed", async () => await Read() == "stale" && Volatile.Read(ref calls) > 0);
+
+        for (var read = 0; read < 300; read++)
+            await Task.WhenAll(Read(), client.SetAsync("beside", read));
+
+        Assert.Equal(1, calls);
+        await Eventually.Until("it is made anew", async () =>
+        {
+            time.Advance(TimeSpan.FromMilliseconds(100));
+            return await Read() == "new";
+        });
+
+        Task<string?> Read() => client.GetOrCreateAsync(
+            "k",
+            _ => Interlocked.Increment(ref calls) == 1 ? throw new IOException("no database") : Task.FromResult("new"),
+            new() { TimeToLive = TimeSpan.FromMinutes(1), StaleFor = TimeSpan.FromMinutes(1) });
+    }
+
     [Fact]
     public async Task While_another_makes_a_stale_value_anew_its_lock_is_asked_for_once_a_second()
     {
