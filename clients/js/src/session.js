@@ -9,6 +9,7 @@ import { deferred, now, pause } from './timing.js';
 const FIRST_DELAY_MS = 50;
 /** A connection that breaks sooner counts as one that was not had. */
 const STEADY_MS = 1_000;
+const MAX_SLOW_LOADS = 5;
 const GOING_AWAY = 1001;
 /** The node's own reason for that, having answered all that it carried out. A proxy that goes away uses the same code. */
 const NODE_STOPS = 'this node stops, reconnect to another';
@@ -42,6 +43,8 @@ export class SheetSession {
     #heard = { index: 0, epoch: undefined };
     /** The first answer on the connection is to a question that stands behind all that was missed. */
     #catchesUp = false;
+    /** Openings in a row after which no content came in time. A large one on a slow line looks like silence, so each doubles the wait. */
+    #slowLoads = 0;
     #outage;
     #ready = deferred();
     #closing = new AbortController();
@@ -138,7 +141,7 @@ export class SheetSession {
                     this.at = at;
                     this.#nodes.learn(at.nodes);
                     // The content may be large and the line slow.
-                    connection.limitSilence(Math.max(this.#options.keepAliveTimeoutMs, this.#options.requestTimeoutMs));
+                    connection.limitSilence(Math.max(this.#options.keepAliveTimeoutMs, this.#options.requestTimeoutMs) * 2 ** this.#slowLoads);
                     this.#catchesUp = this.#heard.index > 0 || !this.#options.localCopy;
                     if (this.#catchesUp)
                         connection.send(statsRequest());
@@ -147,6 +150,7 @@ export class SheetSession {
                 heard: (message) => {
                     if (this.#take(message) && followedAt === undefined) {
                         followedAt = now();
+                        this.#slowLoads = 0;
                         connection.limitSilence(this.#options.keepAliveTimeoutMs);
                     }
                     this.#send();
@@ -155,6 +159,8 @@ export class SheetSession {
                 ended: (end) => {
                     if (end.isSilent)
                         this.nodeSilent(url);
+                    if (end.isSilent && followedAt === undefined && this.#options.localCopy)
+                        this.#slowLoads = Math.min(this.#slowLoads + 1, MAX_SLOW_LOADS);
                     connection.cut();
                     resolve({ ...end, followedAt });
                 },
