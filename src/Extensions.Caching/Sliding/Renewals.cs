@@ -101,8 +101,8 @@ internal sealed class Renewals : IDisposable, IAsyncDisposable
         _underWay[uses] = true;
         try
         {
-            if (Left(lifetime) > TimeSpan.Zero)
-                await WaitAsync(key, value, lifetime).ConfigureAwait(false);
+            if (Left(lifetime) > TimeSpan.Zero && !await WaitAsync(key, value, lifetime).ConfigureAwait(false))
+                return;
             if (value.TryGetTarget(out var json))
                 await RenewNowAsync(key, json, lifetime, uses).ConfigureAwait(false);
             CarryOn(key, lifetime, LatestOf(uses));
@@ -115,7 +115,7 @@ internal sealed class Renewals : IDisposable, IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // A newer value of the key waits in the place of this one. Or the cache is being disposed; the next process that uses the value will renew it.
+            // The cache is being disposed; the next process that uses the value will renew it.
         }
         finally
         {
@@ -136,7 +136,8 @@ internal sealed class Renewals : IDisposable, IAsyncDisposable
 
     private TimeSpan Left(Lifetime lifetime) => TimeSpan.FromMilliseconds(lifetime.RenewalDue - _time.GetUtcNow().ToUnixTimeMilliseconds());
 
-    private async Task WaitAsync(string key, WeakReference<byte[]> value, Lifetime lifetime)
+    /// <summary>False: a newer value of the key waits in the place of this one, which is too common for an exception. Or the cache is disposed.</summary>
+    private async Task<bool> WaitAsync(string key, WeakReference<byte[]> value, Lifetime lifetime)
     {
         using var wait = CancellationTokenSource.CreateLinkedTokenSource(_end, _hurrying.Token);
         CancellationTokenSource? before = null;
@@ -161,13 +162,14 @@ internal sealed class Renewals : IDisposable, IAsyncDisposable
             {
                 // A timer counts from when it is set, and the quarter may have ended by then.
                 var timer = Task.Delay(left < LongestWait ? left : LongestWait, _time, wait.Token);
-                if (Left(lifetime) > TimeSpan.Zero)
-                    await timer.ConfigureAwait(false);
+                if (Left(lifetime) <= TimeSpan.Zero)
+                    break;
+                await timer.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                // A process that ends tells of it at once.
+                if (timer.IsCanceled)
+                    return _hurrying.IsCancellationRequested && !_end.IsCancellationRequested;
             }
-        }
-        catch (OperationCanceledException) when (_hurrying.IsCancellationRequested && !_end.IsCancellationRequested)
-        {
-            // The process ends: it is told at once.
+            return true;
         }
         finally
         {
