@@ -19,6 +19,7 @@ public sealed partial class AdvoCacheClient
     private static readonly TimeSpan FirstRetryDelay = TimeSpan.FromMilliseconds(20);
     private readonly ConcurrentDictionary<HeldLock, bool> _held = [];
     private readonly SemaphoreSlim _openingLocks = new(MaxOpeningLocks);
+    private readonly LockConnectionPool _lockConnections;
 
     /// <summary>Takes a lock of this sheet, on a connection of its own.</summary>
     /// <returns>The lock; null when others held it for as long as <see cref="LockOptions.Wait"/>.</returns>
@@ -49,7 +50,7 @@ public sealed partial class AdvoCacheClient
         var began = _options.Time.GetTimestamp();
         Exception? lastFailure = null;
         // It may have got the lock, and its node not know that it was given up.
-        OpenedAt? lastOpened = null;
+        LockConnection? connection = null;
         for (var attempt = 0; ; attempt++)
         {
             var waited = _options.Time.GetElapsedTime(began);
@@ -62,9 +63,9 @@ public sealed partial class AdvoCacheClient
             {
                 if (attempt > 0)
                     await Task.Delay(Backoff.Pause(FirstRetryDelay, attempt - 1, _options.MaxReconnectDelay), _options.Time, either.Token).ConfigureAwait(false);
-                (var socket, lastOpened) = await OpenForLockAsync(attempt, replaces: lastOpened?.Session, either.Token).ConfigureAwait(false);
+                connection = (attempt == 0 ? _lockConnections.Take() : null) ?? await OpenForLockAsync(attempt, replaces: connection?.Session, either.Token).ConfigureAwait(false);
                 waited = _options.Time.GetElapsedTime(began);
-                var held = await LockSession.TakeAsync(socket, _options, name, options, patience > waited ? patience - waited : TimeSpan.Zero, _logger, either.Token)
+                var held = await LockSession.TakeAsync(connection, _lockConnections, _options, name, options, patience > waited ? patience - waited : TimeSpan.Zero, _logger, either.Token)
                     .ConfigureAwait(false);
                 if (held is not null)
                     await NoteAsync(held).ConfigureAwait(false);
@@ -83,13 +84,14 @@ public sealed partial class AdvoCacheClient
         }
     }
 
-    private async Task<(SheetSocket Socket, OpenedAt At)> OpenForLockAsync(int attempt, string? replaces, CancellationToken token)
+    private async Task<LockConnection> OpenForLockAsync(int attempt, string? replaces, CancellationToken token)
     {
         if (!await _openingLocks.WaitAsync(_options.RequestTimeout, token).ConfigureAwait(false))
             throw new AdvoCacheException(ErrorCode.Unavailable, $"{MaxOpeningLocks} connections for locks are being opened already, and none gets through.");
         try
         {
-            return await Handshake.OpenAsync(NodeForLocks(attempt), _options, from: null, replaces, token).ConfigureAwait(false);
+            var (socket, at) = await Handshake.OpenAsync(NodeForLocks(attempt), _options, from: null, replaces, token).ConfigureAwait(false);
+            return new(socket, at.Session, _options);
         }
         finally
         {
@@ -116,5 +118,5 @@ public sealed partial class AdvoCacheClient
         throw AdvoCacheException.Closed();
     }
 
-    private Task FreeLocksAsync() => Task.WhenAll(_held.Keys.Select(static held => held.DisposeAsync().AsTask()));
+    private Task FreeLocksAsync() => Task.WhenAll([_lockConnections.DisposeAsync().AsTask(), .. _held.Keys.Select(static held => held.DisposeAsync().AsTask())]);
 }

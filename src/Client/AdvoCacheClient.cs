@@ -39,6 +39,7 @@ public sealed partial class AdvoCacheClient : IAsyncDisposable, IDisposable
         _serializer = new(options.Json);
         _mayNotRead = !options.LocalCopy || options.DisconnectedReads == DisconnectedReads.Fail;
         _requests = new(options.MaxPendingRequests, options.Time);
+        _lockConnections = new(options.Time);
         _metrics = new(options.Sheet, () => _cache.Count, () => _requests.Count, () => Lag.TotalSeconds);
         _changes = new(_logger);
         _states = new(_logger);
@@ -170,6 +171,7 @@ public sealed partial class AdvoCacheClient : IAsyncDisposable, IDisposable
         while (await timer.WaitForNextTickAsync(token).ConfigureAwait(false))
         {
             _requests.GiveUpOverdue(_session.LastFailure);
+            _ = _lockConnections.TrimAsync();
             if (_options.TouchInterval == TimeSpan.Zero || _options.Time.GetElapsedTime(touchedAt) < _options.TouchInterval)
                 continue;
             touchedAt = _options.Time.GetTimestamp();

@@ -1,8 +1,6 @@
-import { Connection } from './connection.js';
 import { notInTime, refusal, unavailable } from './errors.js';
-import { Fifo } from './fifo.js';
-import { lockRequest, quietOpenRequest, refreshLockRequest, unlockRequest } from './requests.js';
-import { deferred, now, setTimer } from './timing.js';
+import { lockRequest, refreshLockRequest, unlockRequest } from './requests.js';
+import { now, setTimer } from './timing.js';
 
 const UNLOCK_TIMEOUT_MS = 2_000;
 /** A lock that came within this part of its time is taken to have been given when it was asked for. */
@@ -13,52 +11,39 @@ const SHORTEST_PAUSE_MS = 50;
 const pauseBeforeRenewal = (leftMs, ttlMs) => Math.min(Math.max(leftMs / 2, SHORTEST_PAUSE_MS), leftMs, ttlMs / 3);
 
 /**
- * A connection for one lock: a waiting lock holds up everything behind it, and a lock lives no longer than its connection.
+ * One lock from the request to the release, on a connection that it has to itself.
  * `lost` is aborted when the cluster may give the lock to somebody else, by this machine's clock.
  */
 export class LockSession {
-    /** Called once, when the connection is over. */
+    /** Called once, when it is over. */
     ended = () => {};
     #options;
     #name;
     #connection;
-    #opened = deferred();
-    #asked = new Fifo();
+    #pool;
     #lost = new AbortController();
-    #end;
+    #isOver = false;
     #timer;
     #holdsUntil = 0;
     #token = 0;
     #releasing;
 
     /**
-     * @param {string} url
+     * @param {import('./lock-connection.js').LockConnection} connection in the end it is closed or given to the pool
+     * @param {import('./lock-connection-pool.js').LockConnectionPool} pool
      * @param {object} options those of the client
      * @param {string} name
-     * @param {string} [replaces] the session of an earlier attempt, which may have got the lock
      */
-    constructor(url, options, name, replaces) {
+    constructor(connection, pool, options, name) {
+        this.#connection = connection;
+        this.#pool = pool;
         this.#options = options;
         this.#name = name;
-        // Whoever takes the lock hears of it; nobody may have come to that yet.
-        this.#opened.promise.catch(() => {});
-        this.#connection = new Connection(url, options, quietOpenRequest(options, replaces), {
-            opened: (at) => this.#opened.resolve(at.session),
-            heard: (message) => this.#hear(message),
-            ended: ({ error }) => {
-                this.#connection.cut();
-                this.#over(error);
-            },
-        });
+        connection.ended = (error) => this.abandon(error);
     }
 
     get url() {
         return this.#connection.url;
-    }
-
-    /** Gives the name of the session when the node lets the lock be asked for; fails when the connection is over. */
-    get opened() {
-        return this.#opened.promise;
     }
 
     get lost() {
@@ -76,23 +61,24 @@ export class LockSession {
     }
 
     /**
-     * Takes the lock, once it is opened. @returns {Promise<number | null>} the token; null: others held it all the time
+     * Takes the lock, once the connection is opened. @returns {Promise<number | null>} the token; null: others held it all the time
      */
     async take({ ttlSeconds, waitMs, autoRenew }) {
         const asked = now();
-        let reply = await this.#ask(lockRequest(this.#name, ttlSeconds, waitMs), waitMs + this.#options.requestTimeoutMs);
+        let reply = await this.#connection.ask(lockRequest(this.#name, ttlSeconds, waitMs), waitMs + this.#options.requestTimeoutMs);
         let since = asked;
         // Its time counts from the moment it was given. Who had to wait does not know that; the answer may have lain here while this process was frozen, and the lock be somebody else's.
         if (reply.success && now() - asked > (ttlSeconds * 1000) / FRESH_PART) {
             since = now();
-            reply = await this.#ask(lockRequest(this.#name, ttlSeconds, 0), this.#options.requestTimeoutMs);
+            reply = await this.#connection.ask(lockRequest(this.#name, ttlSeconds, 0), this.#options.requestTimeoutMs);
             if (reply.code === 'lock_held')
                 throw unavailable('The lock was given to this client while it was frozen, and is lost again.');
         }
         if (!reply.success) {
-            if (reply.code === 'lock_held')
-                return null;
-            throw refusal(reply);
+            if (reply.code !== 'lock_held')
+                throw refusal(reply);
+            this.#end(unavailable('The lock was held by others.'), { isFree: true });
+            return null;
         }
         this.#token = reply.token;
         this.#holdFrom(since, ttlSeconds);
@@ -109,20 +95,20 @@ export class LockSession {
 
     /** Ends it at once, without being asked by its owner. */
     abandon(error) {
-        this.#connection.goodbye();
-        this.#over(error);
+        this.#end(error, { isFree: false });
     }
 
     async #release() {
         clearTimeout(this.#timer);
         const released = unavailable(`The lock ${JSON.stringify(this.#name)} was released.`);
+        let isFree = false;
         if (this.isHeld) {
             // The next owner may have it long before the answer is here. Not within this call, which a listener may repeat.
             queueMicrotask(() => this.#lost.abort(released));
             // When it is not answered, the goodbye frees the lock, or the end of the connection does.
-            await this.#ask(unlockRequest(this.#name), UNLOCK_TIMEOUT_MS).catch((failure) => { this.#end ??= failure; });
+            isFree = await this.#connection.ask(unlockRequest(this.#name), UNLOCK_TIMEOUT_MS).then((reply) => reply.success, () => false);
         }
-        this.abandon(released);
+        this.#end(released, { isFree });
     }
 
     #holdFrom(since, ttlSeconds) {
@@ -146,7 +132,7 @@ export class LockSession {
         try {
             if (left <= 0)
                 throw notInTime(false);
-            const reply = await this.#ask(refreshLockRequest(this.#name, ttlSeconds, this.#token), left);
+            const reply = await this.#connection.ask(refreshLockRequest(this.#name, ttlSeconds, this.#token), left);
             if (reply.success)
                 this.#holdFrom(asked, ttlSeconds);
             else if (reply.code !== 'unavailable')
@@ -160,36 +146,17 @@ export class LockSession {
             this.#wait(ttlSeconds, true);
     }
 
-    async #ask(message, limitMs) {
-        if (this.#end)
-            throw this.#end;
-        const answer = deferred();
-        this.#asked.push(answer);
-        this.#connection.send(message);
-        const timer = setTimer(() => answer.reject(notInTime(true)), limitMs);
-        try {
-            return await answer.promise;
-        } finally {
-            clearTimeout(timer);
-        }
-    }
-
-    #hear(message) {
-        // A node of an earlier build tells of the sheet too.
-        if (message.kind === 'reply')
-            this.#asked.shift()?.resolve(message);
-    }
-
-    #over(error) {
-        if (this.#end)
-            error = this.#end;
-        this.#end = error;
+    /** `isFree`: the cluster has said that the connection does not have the lock. Only the first call counts, since it may be another's afterwards. */
+    #end(error, { isFree }) {
+        if (this.#isOver)
+            return;
+        this.#isOver = true;
         clearTimeout(this.#timer);
-        this.#opened.reject(error);
-        for (const answer of this.#asked.drain())
-            answer.reject(error);
+        if (isFree)
+            this.#pool.giveBack(this.#connection);
+        else
+            this.#connection.close(error);
         this.#lost.abort(error);
         this.ended();
-        this.ended = () => {};
     }
 }

@@ -1,5 +1,7 @@
 import { AdvoCacheError, closed, unavailable } from './errors.js';
 import { HeldLock } from './held-lock.js';
+import { LockConnection } from './lock-connection.js';
+import { LockConnectionPool } from './lock-connection-pool.js';
 import { LockSession } from './lock-session.js';
 import { checkNames } from './options.js';
 import { checkText, wholeMs, wholeSeconds } from './requests.js';
@@ -16,6 +18,7 @@ export class Locks {
     #options;
     #sheet;
     #sessions = new Set();
+    #pool = new LockConnectionPool();
     #closing = new Closing();
     #openings = new Turns(MAX_OPENING);
 
@@ -48,6 +51,7 @@ export class Locks {
     /** Takes no more, and waits for none any longer. */
     close() {
         this.#closing.close(closed());
+        this.#pool.close();
     }
 
     async releaseAll() {
@@ -74,18 +78,17 @@ export class Locks {
     async #takeAt(attempt, name, how, signal) {
         let session;
         const forget = onAbort(signal, () => session?.abandon(signal.reason));
+        const begin = () => {
+            signal.throwIfAborted();
+            const connection = this.#connectionFor(attempt);
+            session = this.#sessionOn(connection, name);
+            return connection.opened;
+        };
         try {
-            attempt.replaces = await unlessAborted(this.#inTurn(attempt, () => {
-                signal.throwIfAborted();
-                session = this.#open(attempt, name);
-                return session.opened;
-            }), signal);
+            attempt.replaces = await unlessAborted(this.#inTurn(attempt, begin), signal);
             const token = await session.take({ ...how, waitMs: Math.max(0, attempt.waitsUntil - now()) });
             signal.throwIfAborted();
-            if (token !== null)
-                return new HeldLock(session, name, token);
-            session.abandon(unavailable('The lock was held by others.'));
-            return null;
+            return token === null ? null : new HeldLock(session, name, token);
         } catch (failure) {
             session?.abandon(failure);
             throw failure;
@@ -107,11 +110,15 @@ export class Locks {
         }), late.signal);
     }
 
-    #open(attempt, name) {
+    #connectionFor(attempt) {
         const { cutOff } = this.#sheet;
         if (cutOff)
             throw cutOff;
-        const session = new LockSession(this.#nodeFor(attempt.number), this.#options, name, attempt.replaces);
+        return (attempt.number === 0 && this.#pool.take(this.#sheet.url)) || new LockConnection(this.#nodeFor(attempt.number), this.#options, attempt.replaces);
+    }
+
+    #sessionOn(connection, name) {
+        const session = new LockSession(connection, this.#pool, this.#options, name);
         this.#sessions.add(session);
         session.ended = () => this.#sessions.delete(session);
         return session;

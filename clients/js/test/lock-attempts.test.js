@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { deferred } from '../src/timing.js';
-import { hold, open, start } from './support/scripted-clients.js';
+import { beginWithFirst, hold, open, start } from './support/scripted-clients.js';
 
 /** The script of a client's first connection. */
 async function sheet(peer) {
@@ -83,4 +83,60 @@ test('A lock does not wait without end behind connections that are not opened', 
     opens.resolve();
     await Promise.all(first);
     assert.equal((await client.lock('next')).token, 2, 'who has given up opens no connection');
+});
+
+/** Timers and the clock stand still; gives what moves both. */
+function stopTime(t) {
+    let time = performance.now();
+    t.mock.timers.enable({ apis: ['setTimeout', 'Date'], now: Date.now() });
+    t.mock.method(performance, 'now', () => time);
+    return (ms) => {
+        time += ms;
+        t.mock.timers.tick(ms);
+    };
+}
+
+test('A connection serves one lock after the other, and says goodbye a second after the last', async (t) => {
+    const left = deferred();
+    const client = await clientWith((peer) => grant(peer, 1).then(() => left.resolve(peer.closed)), (peer) => grant(peer, 2));
+    const pass = stopTime(t);
+    await (await client.lock('a')).release();
+    const held = await client.lock('b');
+
+    pass(1_000);
+
+    assert.deepEqual([held.token, held.isHeld], [1, true]);
+    await held.release();
+    pass(1_000);
+    assert.equal(await left.promise, 1000);
+});
+
+test('A connection whose unlock is in doubt serves no other lock', async () => {
+    const client = await clientWith(async (peer) => {
+        for (let request; (request = await peer.next());)
+            peer.send(request.action === 'unlock' ? { success: false, code: 'unavailable', maybe: true } : { success: true, token: 1 });
+    }, (peer) => grant(peer, 2));
+    await (await client.lock('a')).release();
+
+    assert.equal((await client.lock('b')).token, 2);
+});
+
+test('A connection from before a sleep serves no other lock', async (t) => {
+    const sleep = sleeper(t);
+    const client = await clientWith((peer) => grant(peer, 1), (peer) => grant(peer, 2));
+    await (await client.lock('a')).release();
+
+    sleep(60_000);
+
+    assert.equal((await client.lock('b')).token, 2);
+});
+
+test('A connection to a node that the client does not watch serves no other lock', async (t) => {
+    const nodes = [await start(sheet, async (peer) => peer.cut(), (peer) => grant(peer, 1)), await start((peer) => grant(peer, 2))];
+    beginWithFirst(t);
+    const client = await open(nodes);
+    const first = await client.lock('a');
+    await first.release();
+
+    assert.deepEqual([first.token, (await client.lock('b')).token], [2, 1]);
 });

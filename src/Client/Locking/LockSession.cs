@@ -1,14 +1,12 @@
 using System.Net.WebSockets;
-using System.Text.Json;
-using System.Threading.Channels;
-using AdvoCache.Client.Sessions;
+using System.Runtime.CompilerServices;
 using AdvoCache.Client.Wire;
 using Microsoft.Extensions.Logging;
 
 namespace AdvoCache.Client.Locking;
 
 /// <summary>
-/// A connection for one lock: a waiting lock holds up everything behind it, and a lock lives no longer than its connection.
+/// One lock from the request to the release, on a connection that it has to itself.
 /// Invariant: <see cref="IsHeld"/> is false no later than the cluster may give the lock to somebody else, by this machine's clock.
 /// </summary>
 internal sealed class LockSession : IAsyncDisposable
@@ -19,14 +17,14 @@ internal sealed class LockSession : IAsyncDisposable
     /// <summary>A lock that came within this part of its time is taken to have been given when it was asked for.</summary>
     private const int FreshPart = 6;
 
-    private readonly SheetSocket _socket;
+    private readonly LockConnection _connection;
+    private readonly LockConnectionPool _pool;
     private readonly AdvoCacheClientOptions _options;
     private readonly ILogger _logger;
     private readonly string _name;
-    private readonly Channel<LockReply> _replies = Channel.CreateUnbounded<LockReply>();
     private readonly CancellationTokenSource _lost = new();
     private readonly CancellationTokenSource _ending = new();
-    private readonly Task _receiving;
+    private readonly CancellationTokenRegistration _onBreak;
     private Task _renewing = Task.CompletedTask;
 
     /// <summary>Zero while it has no lock.</summary>
@@ -36,37 +34,38 @@ internal sealed class LockSession : IAsyncDisposable
     private long _since;
     private int _isDisposed;
 
-    private LockSession(SheetSocket socket, AdvoCacheClientOptions options, ILogger logger, string name)
+    private LockSession(LockConnection connection, LockConnectionPool pool, AdvoCacheClientOptions options, ILogger logger, string name)
     {
-        _socket = socket;
+        _connection = connection;
+        _pool = pool;
         _options = options;
         _logger = logger;
         _name = name;
         Lost = _lost.Token;
-        _receiving = Task.Run(ReceiveAsync);
+        _onBreak = connection.Ended.Register(() => _ = LoseAsync(_ending.IsCancellationRequested ? null : "its connection broke"));
     }
 
     internal CancellationToken Lost { get; }
 
-    internal bool IsHeld => !Lost.IsCancellationRequested && Left > TimeSpan.Zero;
+    internal bool IsHeld => !Lost.IsCancellationRequested && !_connection.Ended.IsCancellationRequested && Left > TimeSpan.Zero;
 
     private TimeSpan Left => _lasts - _options.Time.GetElapsedTime(Volatile.Read(ref _since));
 
-    /// <summary>Takes the lock on a connection that has the sheet open, and becomes its owner; null: others held it all the time.</summary>
+    /// <summary>Takes the lock on a connection, which it closes in the end or gives to the pool; null: others held it all the time.</summary>
     /// <exception cref="AdvoCacheException">The node refuses for another reason, or cannot.</exception>
     internal static async Task<HeldLock?> TakeAsync(
-        SheetSocket socket, AdvoCacheClientOptions options, string name, LockOptions how, TimeSpan wait, ILogger logger, CancellationToken token)
+        LockConnection connection, LockConnectionPool pool, AdvoCacheClientOptions options, string name, LockOptions how, TimeSpan wait, ILogger logger, CancellationToken token)
     {
-        var session = new LockSession(socket, options, logger, name);
+        var session = new LockSession(connection, pool, options, logger, name);
         try
         {
             var asked = options.Time.GetTimestamp();
-            var reply = await session.AskAsync(RequestWriter.Lock(name, how.TimeToLive, wait), wait + options.RequestTimeout, token).ConfigureAwait(false);
+            var reply = await connection.AskAsync(RequestWriter.Lock(name, how.TimeToLive, wait), wait + options.RequestTimeout, token).ConfigureAwait(false);
             // Its time counts from the moment it was given. Who had to wait does not know that; the answer may have lain here while this process was frozen, and the lock be somebody else's.
             if (reply.Refusal is null && options.Time.GetElapsedTime(asked) > how.TimeToLive / FreshPart)
             {
                 asked = options.Time.GetTimestamp();
-                reply = await session.AskAsync(RequestWriter.Lock(name, how.TimeToLive, TimeSpan.Zero), options.RequestTimeout, token).ConfigureAwait(false);
+                reply = await connection.AskAsync(RequestWriter.Lock(name, how.TimeToLive, TimeSpan.Zero), options.RequestTimeout, token).ConfigureAwait(false);
                 if (reply.Refusal is { Code: ErrorCode.LockHeld })
                     throw new AdvoCacheException(ErrorCode.Unavailable, "The lock was given to this client while it was frozen, and is lost again.");
             }
@@ -77,7 +76,7 @@ internal sealed class LockSession : IAsyncDisposable
             }
             if (reply.Refusal.Code != ErrorCode.LockHeld)
                 throw reply.Refusal;
-            await session.DisposeAsync().ConfigureAwait(false);
+            await session.LetGoAsync(isFree: true).ConfigureAwait(false);
             return null;
         }
         catch
@@ -104,17 +103,22 @@ internal sealed class LockSession : IAsyncDisposable
         try
         {
             if (isHeld)
-                wasHeld = (await AskAsync(RequestWriter.Unlock(_name), UnlockTimeout, CancellationToken.None).ConfigureAwait(false)).Refusal is null;
+                wasHeld = (await _connection.AskAsync(RequestWriter.Unlock(_name), UnlockTimeout, CancellationToken.None).ConfigureAwait(false)).Refusal is null;
         }
         catch (Exception gone) when (gone is AdvoCacheException or WebSocketException or OperationCanceledException or IOException)
         {
             // The end of the connection frees it.
         }
-        if (_options.LeaveOnDispose)
-            await _socket.LeaveAsync(_receiving).ConfigureAwait(false);
-        await _socket.DisposeAsync().ConfigureAwait(false);
-        await Task.WhenAll(_receiving, losing).WaitAsync(UnlockTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await LetGoAsync(isFree: wasHeld && _renewing.IsCompleted).ConfigureAwait(false);
+        await losing.WaitAsync(UnlockTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return wasHeld;
+    }
+
+    /// <param name="isFree">The cluster has said that the connection does not have the lock, and nobody here uses it any more.</param>
+    private ValueTask LetGoAsync(bool isFree)
+    {
+        _onBreak.Unregister();
+        return isFree ? _pool.ReturnAsync(_connection) : _connection.DisposeAsync();
     }
 
     private void Hold(LockOptions how, long fencing, long since)
@@ -128,22 +132,25 @@ internal sealed class LockSession : IAsyncDisposable
     {
         var left = Left;
         if (left > TimeSpan.Zero)
-            await Task.Delay(left, _options.Time, _ending.Token).ConfigureAwait(false);
-        await LoseAsync("its time is over").ConfigureAwait(false);
+            await PauseAsync(left);
+        if (!_ending.IsCancellationRequested)
+            await LoseAsync("its time is over").ConfigureAwait(false);
     }
 
     private async Task RenewAsync(LockOptions how, long fencing)
     {
-        while (!_ending.IsCancellationRequested)
+        while (true)
         {
-            await Task.Delay(PauseBeforeRenewal(), _options.Time, _ending.Token).ConfigureAwait(false);
+            await PauseAsync(PauseBeforeRenewal());
+            if (_ending.IsCancellationRequested)
+                return;
             var asked = _options.Time.GetTimestamp();
             var left = Left;
             try
             {
                 // Its answer is not called off: whoever releases the lock would take it for his own.
                 var reply = left <= TimeSpan.Zero ? new() { Refusal = AdvoCacheException.NotInTime(maybe: false) }
-                    : await AskAsync(RequestWriter.RefreshLock(_name, how.TimeToLive, fencing), left, CancellationToken.None).ConfigureAwait(false);
+                    : await _connection.AskAsync(RequestWriter.RefreshLock(_name, how.TimeToLive, fencing), left, CancellationToken.None).ConfigureAwait(false);
                 if (reply.Refusal is null)
                 {
                     Volatile.Write(ref _since, asked);
@@ -161,52 +168,14 @@ internal sealed class LockSession : IAsyncDisposable
         }
     }
 
+    /// <summary>The release ends it, without the cost of an exception.</summary>
+    private ConfiguredTaskAwaitable PauseAsync(TimeSpan pause) => Task.Delay(pause, _options.Time, _ending.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
     /// <summary>A third of the lock's time. After a refusal or a late answer, half of what is left: the other half is for the renewal.</summary>
     private TimeSpan PauseBeforeRenewal()
     {
         var left = Math.Max(Left.Ticks, 0);
         return TimeSpan.FromTicks(Math.Clamp(left / 2, Math.Min(left, ShortestPause.Ticks), _lasts.Ticks / 3));
-    }
-
-    private async Task<LockReply> AskAsync(ReadOnlyMemory<byte> request, TimeSpan limit, CancellationToken token)
-    {
-        using var late = new CancellationTokenSource(limit, _options.Time);
-        await _socket.SendAsync(request, token).ConfigureAwait(false);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(token, late.Token);
-        try
-        {
-            return await _replies.Reader.ReadAsync(either.Token).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException) when (!token.IsCancellationRequested)
-        {
-            throw AdvoCacheException.NotInTime(maybe: true);
-        }
-        catch (ChannelClosedException)
-        {
-            throw new AdvoCacheException(ErrorCode.Unavailable, "The connection of the lock broke.", maybe: true);
-        }
-    }
-
-    private async Task ReceiveAsync()
-    {
-        try
-        {
-            while (await _socket.ReceiveAsync(CancellationToken.None).ConfigureAwait(false) is { IsEmpty: false } message)
-                Take(message.Span);
-        }
-        catch (Exception gone) when (gone is WebSocketException or OperationCanceledException or ObjectDisposedException or IOException or JsonException)
-        {
-            // Told below.
-        }
-        _replies.Writer.TryComplete();
-        await LoseAsync(_ending.IsCancellationRequested ? null : "its connection broke").ConfigureAwait(false);
-    }
-
-    private void Take(ReadOnlySpan<byte> message)
-    {
-        var reply = ServerMessage.Read(message);
-        if (reply.Kind == MessageKind.Reply)
-            _replies.Writer.TryWrite(new() { Token = reply.Token, Refusal = reply.Success ? null : reply.ToException() });
     }
 
     private Task LoseAsync(string? reason)
@@ -216,12 +185,5 @@ internal sealed class LockSession : IAsyncDisposable
         if (reason is not null)
             _logger.LockLost(reason);
         return _lost.CancelAsync();
-    }
-
-    private readonly record struct LockReply
-    {
-        internal long Token { get; init; }
-
-        internal AdvoCacheException? Refusal { get; init; }
     }
 }

@@ -44,6 +44,26 @@ public sealed class LockRenewalTests : IAsyncDisposable
         await Eventually.Until("the lock is lost", () => held.Lost.IsCancellationRequested);
     }
 
+    [Theory]
+    [InlineData(Granted, 0)]
+    [InlineData(Refused, 1)]
+    public async Task A_connection_with_a_renewal_in_doubt_serves_no_other_lock(string renewal, int expectedOpens)
+    {
+        var (time, opens) = (new WatchedTime(), 0);
+        await using var client = await ConnectAsync(time);
+        await using (await LockAsync(client, time))
+            await AnswerRenewalAsync(time, dueSeconds: 7, tookSeconds: 0, renewal);
+        _answerOthers = request =>
+        {
+            opens += request.Has("password") ? 1 : 0;
+            return Granted;
+        };
+
+        await using var next = await client.LockAsync("next");
+
+        Assert.Equal(expectedOpens, opens);
+    }
+
     [Fact]
     public async Task A_lock_whose_renewal_is_refused_twice_is_renewed_before_its_time_is_over()
     {
