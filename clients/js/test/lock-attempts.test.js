@@ -105,8 +105,10 @@ test('A connection serves one lock after the other, and says goodbye a second af
 
     pass(1_000);
 
-    assert.deepEqual([held.token, held.isHeld], [1, true]);
     await held.release();
+    const last = await client.lock('c');
+    assert.deepEqual([held.token, last.token], [1, 1]);
+    await last.release();
     pass(1_000);
     assert.equal(await left.promise, 1000);
 });
