@@ -39,6 +39,7 @@ bench: native
 	$(SIDE_BY_SIDE) --works requests half crowded fanout interleaved alone fresh disk open garbage memory failover --rounds 9 --seconds 1 --output bench/results/side-by-side.md
 	$(SIDE_BY_SIDE) --works more busy --rounds 5 --seconds 0.5 --output bench/results/more.md
 	$(SIDE_BY_SIDE) --works objects --rounds 5 --seconds 1 --output bench/results/objects.md
+	$(SIDE_BY_SIDE) --works libraries --systems "advocache 3" redis --rounds 9 --seconds 1 --output bench/results/libraries.md
 	$(SIDE_BY_SIDE) --works growth --rounds 5 --seconds 0.7 --output bench/results/growth.md
 
 # What it costs a client of the .NET library to follow 10,000 changes a second.

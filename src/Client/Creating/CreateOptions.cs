@@ -11,7 +11,7 @@ public sealed record CreateOptions
     public TimeSpan? TimeToLive { get; init; }
 
     /// <summary>
-    /// How long after <see cref="TimeToLive"/> the old value is still given out while one caller in the cluster makes a new one in the background.
+    /// How long after <see cref="TimeToLive"/> the old value is still given out while one caller in the cluster makes a new one in the background. After a failure a process does not try again for a second.
     /// Needs <see cref="TimeToLive"/>. Default: zero, callers wait for the new one. While the value is fresh a second key lies beside it, its own with "\0fresh" at the end.
     /// </summary>
     public TimeSpan StaleFor { get; init; }
