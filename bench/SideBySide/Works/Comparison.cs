@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using System.Runtime;
 using AdvoCache.Bench.Report;
 using AdvoCache.Bench.Systems;
 
@@ -6,6 +8,9 @@ namespace AdvoCache.Bench.Works;
 /// <summary>The same works for all targets, in turn, several rounds: so that whatever else the machine does falls on all of them.</summary>
 internal sealed class Comparison(IReadOnlyList<Target> targets, Results results, int rounds, Meter meter, Action<string> note)
 {
+    private const int MaxCompilingRounds = 20;
+    private const double IdleCompilerShare = 0.02;
+
     /// <summary>Each round has another order, so that nobody always meets what the same predecessor leaves behind. All runs draw the same.</summary>
     private readonly Random _order = new(1);
 
@@ -26,7 +31,10 @@ internal sealed class Comparison(IReadOnlyList<Target> targets, Results results,
         () =>
         {
             foreach (var work in works)
+            {
+                UntilCompiled(work);
                 Repeat(work.Name, LibraryWork.Suits, target => work.Measure(target, meter));
+            }
         },
         CancellationToken.None,
         TaskCreationOptions.LongRunning,
@@ -89,6 +97,19 @@ internal sealed class Comparison(IReadOnlyList<Target> targets, Results results,
         var name = $"{work.Name} on a busy machine";
         using (new BusyNeighbours(scratch))
             Repeat(name, work.Suits, target => work.Measure(target, meter) with { Work = name });
+    }
+
+    /// <summary>Plays rounds that do not count while the runtime still compiles the libraries: on a busy machine that takes half a processor for ten seconds and more.</summary>
+    private void UntilCompiled(LibraryWork work)
+    {
+        for (var round = 0; round < MaxCompilingRounds; round++)
+        {
+            var (began, compiled) = (Stopwatch.GetTimestamp(), JitInfo.GetCompilationTime());
+            foreach (var target in targets.Where(LibraryWork.Suits))
+                _ = work.Measure(target, meter);
+            if (JitInfo.GetCompilationTime() - compiled < Stopwatch.GetElapsedTime(began) * IdleCompilerShare)
+                return;
+        }
     }
 
     private void Repeat(string name, Func<Target, bool> suits, Func<Target, Sample> measure)
