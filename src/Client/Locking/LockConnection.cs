@@ -34,11 +34,11 @@ internal sealed class LockConnection : IAsyncDisposable
     /// <summary>Whether it lives, and nothing that it has asked for is still to happen or to be answered.</summary>
     internal bool IsSettled => Volatile.Read(ref _inDoubt) == 0 && !_ended.IsCancellationRequested;
 
-    internal async Task<LockReply> AskAsync(ReadOnlyMemory<byte> request, TimeSpan limit, CancellationToken token)
+    internal async Task<LockReply> AskAsync(byte[] request, TimeSpan limit, CancellationToken token)
     {
         Interlocked.Increment(ref _inDoubt);
         using var late = new CancellationTokenSource(limit, _options.Time);
-        await _socket.SendAsync(request, token).ConfigureAwait(false);
+        await _socket.SendAsync([request], token).ConfigureAwait(false);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(token, late.Token);
         try
         {

@@ -31,7 +31,7 @@ internal static class Handshake
         var socket = await SheetSocket.ConnectAsync(node, options.KeepAliveTimeout, limit.Token).ConfigureAwait(false);
         try
         {
-            await socket.SendAsync(open, limit.Token).ConfigureAwait(false);
+            await socket.SendAsync([open], limit.Token).ConfigureAwait(false);
             return (socket, ReadReply((await socket.ReceiveAsync(limit.Token).ConfigureAwait(false)).Span));
         }
         catch

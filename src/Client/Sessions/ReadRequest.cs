@@ -6,7 +6,7 @@ namespace AdvoCache.Client.Sessions;
 /// <summary>A request that changes nothing of the sheet; what it is answered is taken from the reply at once.</summary>
 internal sealed class ReadRequest<TResult>(byte[] message, ReadRequest<TResult>.Take take) : PendingRequest(message)
 {
-    private readonly TaskCompletionSource<TResult> _result = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Outcome<TResult> _result = new();
 
     internal delegate TResult Take(in ServerMessage reply);
 

@@ -155,13 +155,13 @@ internal sealed class SheetSession(AdvoCacheClientOptions options, NearCache cac
     private async Task SendAsync(SheetSocket socket, CancellationToken token)
     {
         if (_catchesUp)
-            await socket.SendAsync(RequestWriter.Stats(), token).ConfigureAwait(false);
+            await socket.SendAsync([RequestWriter.Stats()], token).ConfigureAwait(false);
         for (List<byte[]> batch = []; !token.IsCancellationRequested; batch.Clear())
         {
-            for (var bytes = 0; bytes < BatchBytes && batch.Count < TextFrames.MaxMessages && requests.TakeUnsent() is { } request; bytes += request.Message.Length)
+            for (var bytes = 0; bytes < BatchBytes && requests.TakeUnsent() is { } request; bytes += request.Message.Length)
                 batch.Add(request.Message);
             if (batch.Count > 0)
-                await socket.SendTogetherAsync(batch, token).ConfigureAwait(false);
+                await socket.SendAsync(batch, token).ConfigureAwait(false);
             else
                 await requests.WaitForUnsentAsync(token).ConfigureAwait(false);
         }

@@ -13,6 +13,7 @@ internal sealed class SharedStream(Stream inner) : Stream
 
     /// <summary>Never disposed: who waits for it then would wait for ever.</summary>
     private readonly SemaphoreSlim _turn = new(1);
+    private readonly TextFrames _frames = new();
     private bool _isClosing;
 
     public override bool CanRead => inner.CanRead;
@@ -25,12 +26,20 @@ internal sealed class SharedStream(Stream inner) : Stream
 
     public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
 
-    /// <summary>Sends up to <see cref="TextFrames.MaxMessages"/>. After a failure or a cancellation the connection is of no more use.</summary>
+    /// <summary>One caller at a time. After a failure or a cancellation the connection is of no more use.</summary>
+    /// <exception cref="IOException">The connection has ended, in whatever way.</exception>
     internal async ValueTask WriteMessagesAsync(List<byte[]> messages, CancellationToken token)
     {
         var frames = ArrayPool<byte>.Shared.Rent(messages.Sum(static message => TextFrames.MaxHeaderBytes + message.Length));
-        var length = TextFrames.Write(CollectionsMarshal.AsSpan(messages), frames);
-        await WriteInTurnAsync(frames.AsMemory(0, length), areMessages: true, token).ConfigureAwait(false);
+        var length = _frames.Write(CollectionsMarshal.AsSpan(messages), frames);
+        try
+        {
+            await WriteInTurnAsync(frames.AsMemory(0, length), areMessages: true, token).ConfigureAwait(false);
+        }
+        catch (ObjectDisposedException aborted)
+        {
+            throw new IOException("The connection is closed.", aborted);
+        }
         ArrayPool<byte>.Shared.Return(frames);
     }
 

@@ -49,11 +49,8 @@ internal sealed class SheetSocket : IAsyncDisposable
         }
     }
 
-    internal ValueTask SendAsync(ReadOnlyMemory<byte> message, CancellationToken token)
-        => _socket.SendAsync(message, WebSocketMessageType.Text, endOfMessage: true, token);
-
     /// <inheritdoc cref="SharedStream.WriteMessagesAsync"/>
-    internal ValueTask SendTogetherAsync(List<byte[]> messages, CancellationToken token)
+    internal ValueTask SendAsync(List<byte[]> messages, CancellationToken token)
         => (_stream ?? throw new InvalidOperationException("It is not connected.")).WriteMessagesAsync(messages, token);
 
     /// <summary>The next message, valid until the next is asked for; empty when the server has closed.</summary>

@@ -5,29 +5,40 @@ using System.Security.Cryptography;
 
 namespace AdvoCache.Client.Wire;
 
-/// <summary>Frames text messages as a client must (RFC 6455, 5.2 and 5.3). Each has a mask of its own, but all are drawn at once: a draw costs more than a frame.</summary>
-internal static class TextFrames
+/// <summary>Frames text messages as a client must (RFC 6455, 5.2 and 5.3). Each has a mask of its own, but many are drawn at once: a draw costs more than a frame. For one sender at a time.</summary>
+internal sealed class TextFrames
 {
-    internal const int MaxMessages = 256;
     internal const int MaxHeaderBytes = 14;
 
+    private const int MasksOfDraw = 256;
     private const byte FinalText = 0x81;
     private const byte Masked = 0x80;
     private const byte LengthIn16Bits = 126;
     private const byte LengthIn64Bits = 127;
 
-    /// <summary>Writes up to <see cref="MaxMessages"/>, and answers how many bytes that took.</summary>
-    internal static int Write(ReadOnlySpan<byte[]> messages, Span<byte> output)
+    private readonly uint[] _masks = new uint[MasksOfDraw];
+    private int _masksLeft;
+
+    /// <summary>Answers how many bytes that took.</summary>
+    internal int Write(ReadOnlySpan<byte[]> messages, Span<byte> output)
     {
-        var masks = (stackalloc uint[MaxMessages])[..messages.Length];
-        RandomNumberGenerator.Fill(MemoryMarshal.AsBytes(masks));
         var written = 0;
-        for (var i = 0; i < messages.Length; i++)
+        foreach (var message in messages)
         {
-            written += WriteStart(messages[i].Length, output[written..]);
-            written += WriteMasked(messages[i], masks[i], output[written..]);
+            written += WriteStart(message.Length, output[written..]);
+            written += WriteMasked(message, NextMask(), output[written..]);
         }
         return written;
+    }
+
+    private uint NextMask()
+    {
+        if (_masksLeft == 0)
+        {
+            RandomNumberGenerator.Fill(MemoryMarshal.AsBytes(_masks.AsSpan()));
+            _masksLeft = _masks.Length;
+        }
+        return _masks[--_masksLeft];
     }
 
     private static int WriteStart(int length, Span<byte> output)

@@ -8,7 +8,7 @@ namespace AdvoCache.Client.Writing;
 /// <summary>An addition to what a key has. Only the cluster knows the sum, so it shows in the near cache, if there is one, with the answer.</summary>
 internal sealed class IncrementRequest(byte[] message, string key, NearCache? cache) : PendingRequest(message)
 {
-    private readonly TaskCompletionSource<long> _sum = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Outcome<long> _sum = new();
 
     internal Task<long> Sum => _sum.Task;
 

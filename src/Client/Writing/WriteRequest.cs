@@ -9,7 +9,7 @@ internal sealed class WriteRequest(
     byte[] message, LocalWrite write, NearCache? cache, bool mayRepeat, bool isAwaited, Action<AdvoCacheException> lost, bool showsAtOnce = true)
     : PendingRequest(message)
 {
-    private readonly TaskCompletionSource<WriteResult>? _result = isAwaited ? new(TaskCreationOptions.RunContinuationsAsynchronously) : null;
+    private readonly Outcome<WriteResult>? _result = isAwaited ? new() : null;
 
     private bool _isTold;
 

@@ -29,12 +29,29 @@ public sealed class SharedStreamTests
         Assert.Equal(line.Length, line.Position);
     }
 
+    /// <summary>Over several draws. Two masks of a thousand are alike by chance in one run of 8,600, three pairs next to never.</summary>
     [Fact]
     public void Equal_messages_have_other_masks()
     {
-        var frames = new byte[3 * 7];
-        Assert.Equal(frames.Length, TextFrames.Write([[1], [1], [1]], frames));
-        Assert.Distinct(frames.Chunk(7).Select(Convert.ToHexString));
+        var (writer, frames, seen) = (new TextFrames(), new byte[4 * 7], new HashSet<string>());
+        for (var write = 0; write < 250; write++)
+        {
+            Assert.Equal(frames.Length, writer.Write([[1], [1], [1], [1]], frames));
+            seen.UnionWith(frames.Chunk(7).Select(Convert.ToHexString));
+        }
+        Assert.InRange(seen.Count, 998, 1_000);
+    }
+
+    /// <summary>Its receiver or its keep-alive may end a connection just when a lock is asked for or freed on it.</summary>
+    [Fact]
+    public async Task A_write_behind_an_abort_fails_as_on_any_broken_connection()
+    {
+        using var stream = new SharedStream(new MemoryStream());
+        using var client = WebSocket.CreateFromStream(stream, new());
+
+        client.Abort();
+
+        await Assert.ThrowsAsync<IOException>(() => stream.WriteMessagesAsync([[1]], CancellationToken.None).AsTask());
     }
 
     [Fact]
