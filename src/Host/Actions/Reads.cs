@@ -29,7 +29,7 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
         batch.IsTouched = !node.IsLeading;
         if (batch.IsTouched)
             node.Read((this, connection, batch), static (store, work) => work.Item1.TouchAll(store, work.connection, work.batch));
-        return node.PassReadBarrierAsync(batch.IsShort);
+        return node.PassReadBarrierAsync(batch.Gets);
     }
 
     /// <summary>Answers a batch, with what came of <see cref="ConfirmAsync"/>.</summary>
@@ -43,6 +43,7 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
 
         // One moment for the whole batch: what is due by then is ended once, however much comes due meanwhile.
         var now = node.Clock.Now;
+        batch.LastWasLong = false;
         for (var next = 0; next < batch.Count;)
         {
             // A client that asks faster than it reads waits here, not the applier.
@@ -60,6 +61,7 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
             await connection.Outbox.HasRoomAsync();
             var work = new Work(this, connection, batch, next, now);
             (next, var isDue) = node.Read(work, static (store, work) => work.Reads.AnswerFrom(store, work));
+            batch.LastWasLong |= batch.CopiedBytes >= LittleBytes;
             if (!isDue)
                 continue;
             if (!await node.EvictDueAsync())

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
 using AdvoCache.Core;
+using AdvoCache.Log;
 using AdvoCache.Wire;
 
 namespace AdvoCache.Host.Connections;
@@ -10,7 +11,6 @@ internal sealed class ReadBatch
 {
     internal const int MaxReads = 256;
 
-    private const int FewReads = 4;
     private const int KeptBytes = 64 * 1024;
 
     private ArrayBufferWriter<byte> _texts = new();
@@ -24,8 +24,11 @@ internal sealed class ReadBatch
 
     internal bool IsFull => _items.Count >= MaxReads || Bytes >= KeptBytes;
 
-    /// <summary>A few gets, and no dump.</summary>
-    internal bool IsShort => _items.Count <= FewReads && !_hasDump;
+    /// <summary>How many they are; null: their answers are likely to take long, as those of a dump or of a pipeline of long values do.</summary>
+    internal int? Gets => _hasDump || (LastWasLong && _items.Count > CacheNode.FewGets) ? null : _items.Count;
+
+    /// <summary>Whether the last that was answered had more bytes than an event loop copies. It outlasts <see cref="Clear"/>.</summary>
+    internal bool LastWasLong { get; set; }
 
     /// <summary>Of their keys and ids.</summary>
     internal int Bytes => _texts.WrittenCount;

@@ -228,9 +228,24 @@ public sealed class EventLoopTests : IDisposable
         bool[] areShort = [false, true, true, false, true];
         var group = new ReadGroup();
         Task<bool>[] reads = [];
-        await ServeAsync(() => reads = [.. areShort.Select(isShort => GoesOnOnLoopAsync(group.JoinAsync(isShort)))]);
+        await ServeAsync(() => reads = [.. areShort.Select(isShort => GoesOnOnLoopAsync(group.JoinAsync(isShort ? CacheNode.FewGets : null)))]);
         await ServeAsync(() => group.Answer(passed: true));
         Assert.Equal(areShort, await Task.WhenAll(reads).WaitAsync(Patience));
+    }
+
+    [LinuxFact]
+    public async Task Pipelines_of_gets_stay_on_the_loop_while_all_together_are_few()
+    {
+        const int Pipeline = CacheNode.FewGets + 1;
+        foreach (var (beyond, isCalm) in ((int, bool)[])[(0, true), (1, true), (0, false)])
+        {
+            int[] sizes = [Pipeline, CacheNode.FewGets, ReadGroup.MaxGetsWithPipelines - Pipeline - CacheNode.FewGets + beyond];
+            var (group, areFew) = (new ReadGroup(isCalm: isCalm), beyond == 0 && isCalm);
+            Task<bool>[] reads = [];
+            await ServeAsync(() => reads = [.. sizes.Select(gets => GoesOnOnLoopAsync(group.JoinAsync(gets)))]);
+            await ServeAsync(() => group.Answer(passed: true));
+            Assert.Equal([areFew, true, areFew], await Task.WhenAll(reads).WaitAsync(Patience));
+        }
     }
 
     private static async Task<bool> GoesOnOnLoopAsync(ValueTask<bool> awaited)

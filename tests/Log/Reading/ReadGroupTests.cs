@@ -11,7 +11,7 @@ public sealed class ReadGroupTests
     public async Task The_first_answer_stands()
     {
         var group = new ReadGroup();
-        var read = group.JoinAsync(isShort: false);
+        var read = group.JoinAsync(gets: null);
 
         group.Answer(passed: false);
         group.Answer(passed: true);
@@ -45,6 +45,6 @@ public sealed class ReadGroupTests
 
         Assert.InRange((await Task.WhenAll(reads)).Count(static wentFirst => wentFirst), 0, Crowd / 2);
 
-        async Task<bool> GoesFirstAsync() => await group.JoinAsync(isShort: false) && !SpinWait.SpinUntil(() => heartbeat.Task.IsCompleted, 1);
+        async Task<bool> GoesFirstAsync() => await group.JoinAsync(gets: null) && !SpinWait.SpinUntil(() => heartbeat.Task.IsCompleted, 1);
     }
 }
