@@ -117,5 +117,6 @@ public static partial class Messages
             json.Text(reply.Nodes[i]);
         }
         json.Raw("]"u8);
+        AddInteger(ref json, ",\"batch_bytes\":"u8, reply.BatchBytes);
     }
 }

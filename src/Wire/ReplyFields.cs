@@ -47,4 +47,7 @@ public ref struct ReplyFields
     public ReadOnlySpan<byte> Node;
     public ReadOnlySpan<byte> Leader;
     public ReadOnlySpan<string> Nodes;
+
+    /// <summary>How long a batch of requests may be on this connection. Written only with <see cref="HasCluster"/>.</summary>
+    public int BatchBytes;
 }

@@ -66,6 +66,7 @@ public sealed partial class Request
             case RequestField.WithTtl: WithTtl = ReadBoolean(json, "with_ttl must be true or false"); break;
             case RequestField.Subscribe: Subscribe = ReadBoolean(json, "subscribe must be true or false"); break;
             case RequestField.Create: Create = ReadBoolean(json, "create must be true or false"); break;
+            case RequestField.Batches: Batches = ReadBoolean(json, "batches must be true or false"); break;
             case RequestField.Linger: Linger = ReadBoolean(json, "linger must be true or false"); break;
             default: break;
         }

@@ -73,6 +73,9 @@ public sealed partial class Request
     /// <summary>Whether who opens a sheet says goodbye with close code 1000 only.</summary>
     public bool Linger { get; private set; }
 
+    /// <summary>Whether who opens a sheet wants to send several requests in one message.</summary>
+    public bool Batches { get; private set; }
+
     /// <summary>Whether a read may answer from this node's own state.</summary>
     public bool Stale { get; private set; }
 
@@ -119,7 +122,7 @@ public sealed partial class Request
         Value = Id = Token = Epoch = Replaces = FenceKey = default;
         TtlSeconds = LockTtlSeconds = FenceToken = WaitMs = 0;
         By = 1;
-        Jitter = HasFence = Stale = Linger = WithTtl = false;
+        Jitter = HasFence = Stale = Linger = Batches = WithTtl = false;
         Subscribe = Create = true;
         IfVersion = IfToken = Since = null;
         _touchKeys.Clear();

@@ -33,4 +33,5 @@ internal enum RequestField : byte
     By,
     WithTtl,
     Replaces,
+    Batches,
 }

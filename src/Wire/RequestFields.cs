@@ -45,6 +45,7 @@ internal static class RequestFields
         6 when name.SequenceEqual("create"u8) => RequestField.Create,
         6 when name.SequenceEqual("linger"u8) => RequestField.Linger,
         7 when name.SequenceEqual("wait_ms"u8) => RequestField.WaitMs,
+        7 when name.SequenceEqual("batches"u8) => RequestField.Batches,
         8 when name.SequenceEqual("if_token"u8) => RequestField.IfToken,
         8 when name.SequenceEqual("with_ttl"u8) => RequestField.WithTtl,
         8 when name.SequenceEqual("password"u8) => RequestField.Password,

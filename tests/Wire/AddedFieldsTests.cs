@@ -10,7 +10,7 @@ public class AddedFieldsTests
     {
         var request = Parse("""
             {"id":"a\u0062","token":"t\n","if_version":0,"fence":{"token":9,"key":"l\tk","note":[1]},"wait_ms":250,"since":17,"epoch":"e",
-             "consistency":"stale","keys":["a","","\u00e9"],"subscribe":false,"create":false,"if_token":21,"linger":true,"by":-3,"with_ttl":true}
+             "consistency":"stale","keys":["a","","\u00e9"],"subscribe":false,"create":false,"if_token":21,"linger":true,"by":-3,"with_ttl":true,"batches":true}
             """);
         Assert.Equal("\"a\\u0062\"", request.Id.Text());
         Assert.Equal("t\n", request.Token.Text());
@@ -26,6 +26,7 @@ public class AddedFieldsTests
         Assert.False(request.Create);
         Assert.Equal(21, request.IfToken);
         Assert.True(request.Linger);
+        Assert.True(request.Batches);
         Assert.Equal(-3, request.By);
         Assert.True(request.WithTtl);
         Assert.Equal(["a", "", "é"], request.TouchKeys.Select(Parsing.Text));
@@ -89,6 +90,7 @@ public class AddedFieldsTests
     [InlineData("if_token", "\"21\"", "if_token must be an integer")]
     [InlineData("subscribe", "0", "subscribe must be true or false")]
     [InlineData("subscribe", "\"false\"", "subscribe must be true or false")]
+    [InlineData("batches", "1", "batches must be true or false")]
     [InlineData("linger", "1", "linger must be true or false")]
     [InlineData("create", "[]", "create must be true or false")]
     [InlineData("keys", "\"a\"", "keys must be an array of strings")]
@@ -122,7 +124,7 @@ public class AddedFieldsTests
     [Fact]
     public void Null_means_absent()
     {
-        var request = Parse("""{"id":null,"token":null,"if_version":null,"fence":null,"wait_ms":null,"since":null,"epoch":null,"consistency":null,"keys":null,"subscribe":null,"create":null,"if_token":null,"linger":null}""");
+        var request = Parse("""{"id":null,"token":null,"if_version":null,"fence":null,"wait_ms":null,"since":null,"epoch":null,"consistency":null,"keys":null,"subscribe":null,"create":null,"if_token":null,"linger":null,"batches":null}""");
         Assert.Equivalent(Parse("{}"), request);
     }
 

@@ -11,7 +11,7 @@ public class RequestFuzzTests
     private static readonly string[] Names =
     [
         "action", "sheet", "password", "key", "value", "ttl", "prefix", "suffix", "jitter", "instance_id", "started_at", "lock_ttl",
-        "id", "token", "if_version", "fence", "wait_ms", "since", "epoch", "consistency", "keys", "subscribe", "create", "if_token", "linger", "replaces",
+        "id", "token", "if_version", "fence", "wait_ms", "since", "epoch", "consistency", "keys", "subscribe", "create", "if_token", "linger", "replaces", "batches",
         "KEY", "Value", "ſheet", "\u212Aey", "\\u006bey", "loc\\u212A_ttl", "tTL", "other", "", "\\ud800", "k\\n", "keyé",
     ];
 

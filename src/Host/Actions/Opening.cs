@@ -144,6 +144,7 @@ internal static class Opening
     {
         private readonly byte[] _id = request.Id.ToArray();
         private readonly bool _subscribes = request.Subscribe;
+        private readonly int _batchBytes = request.Batches ? Math.Min(MessageReader.MaxBatchBytes, connection.Services.Settings.MaxMessageBytes) : 0;
         private readonly ResumePoint? _from = request is { Subscribe: true, Since: { } since } ? new(new(since), request.Epoch.ToArray()) : null;
         private readonly TaskCompletionSource<Reply?> _outcome = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -158,6 +159,7 @@ internal static class Opening
             {
                 var services = connection.Services;
                 connection.Opened = new(sheet.Number, name);
+                connection.BatchBytes = _batchBytes;
                 services.Broadcaster.Attach(connection, connection.ProposedSession, sheet, _subscribes);
                 connection.AnswerApplied(new()
                 {
@@ -171,6 +173,7 @@ internal static class Opening
                     Node = services.SelfUrl,
                     Leader = services.LeaderUrl(),
                     Nodes = services.ClientUrls,
+                    BatchBytes = _batchBytes,
                 });
                 if (_subscribes)
                     services.Node.Read((this, sheet), static (store, open) => open.Item1.Begin(open.sheet, store));

@@ -107,6 +107,9 @@ internal sealed class ClientConnection
     /// <summary>Only close code 1000 is a goodbye: browsers end the connections of a page that is loaded anew with another.</summary>
     internal bool MayComeBack { get; set; }
 
+    /// <summary>How long a batch of its requests may be; zero: it has not opened with batches.</summary>
+    internal int BatchBytes { get; set; }
+
     /// <summary>An open was proposed, so the cluster may know this session.</summary>
     internal SessionId ProposedSession { get; set; }
 
@@ -400,6 +403,8 @@ internal sealed class ClientConnection
             var received = await receiving;
             if (waits && !TryTurn(from: Turn.Waiting, to: Turn.Serving))
                 await _departed.Task;
+            if (received == Received.Message && BatchBytes > 0)
+                received = _reader.Unpack(BatchBytes);
             switch (received)
             {
                 case Received.Message when _ending:

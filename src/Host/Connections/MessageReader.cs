@@ -5,7 +5,7 @@ namespace AdvoCache.Host.Connections;
 
 /// <summary>
 /// Gives out the messages of one connection. While a request waits for long, what comes behind it can be read ahead and put aside; it is
-/// given out afterwards, in its order.
+/// given out afterwards, in its order. The requests of a batch are given out one by one, as if each were a message (docs/adr/0116).
 /// </summary>
 /// <param name="frames">Of the connection.</param>
 /// <param name="asideLimit">For what all connections of the node put aside (docs/adr/0111).</param>
@@ -14,6 +14,12 @@ internal sealed class MessageReader(FrameReader frames, MessageLimit asideLimit,
 {
     /// <summary>So much is put aside whatever the others have.</summary>
     internal const int AssuredBytesAside = 16 * 1024;
+
+    /// <summary>Small, since the rest of a batch stays in memory while a lock waits, and no limit counts that.</summary>
+    internal const int MaxBatchBytes = 16 * 1024;
+
+    /// <summary>Stands before each request of a batch, as in RFC 7464. No JSON text has it.</summary>
+    private const byte RecordSeparator = 0x1E;
 
     private const int MaxMessagesAside = 1024;
     private const long MaxBytesAside = 4 * 1024 * 1024;
@@ -26,7 +32,10 @@ internal sealed class MessageReader(FrameReader frames, MessageLimit asideLimit,
     private static readonly TimeSpan OfferAgainAfter = TimeSpan.FromMilliseconds(250);
 
     private readonly Queue<(byte[] Message, RateLimitLease? Room)> _aside = new();
-    private byte[]? _current;
+
+    /// <summary>The message, if it is not that of the frames.</summary>
+    private ReadOnlyMemory<byte>? _current;
+    private ReadOnlyMemory<byte> _restOfBatch;
     private long _bytesAside;
     private Task<Received>? _ahead;
 
@@ -53,26 +62,44 @@ internal sealed class MessageReader(FrameReader frames, MessageLimit asideLimit,
 
     internal ValueTask<Received> ReceiveAsync()
     {
-        _current = _aside.Count > 0 ? TakeAside() : null;
-        if (_current is not null)
+        if (!_restOfBatch.IsEmpty || _aside.Count > 0)
+        {
+            _current = _restOfBatch.IsEmpty ? TakeAside() : TakeFromBatch();
             return new(Received.Message);
+        }
+        _current = null;
         if (_ahead is not { } ahead)
             return frames.ReceiveAsync();
         _ahead = null;
         return new(ahead);
     }
 
+    /// <summary>If the message is a batch, its first request takes its place, and the others are received next.</summary>
+    internal Received Unpack(int maxBatchBytes)
+    {
+        var message = Message;
+        if (message.Span is not [RecordSeparator, ..])
+            return Received.Message;
+        if (message.Length > maxBatchBytes)
+            return Received.TooLarge;
+        _restOfBatch = message;
+        _current = TakeFromBatch();
+        return Received.Message;
+    }
+
     /// <summary>Gives up the memory of the present message, which is not valid any more.</summary>
     internal void Forget()
     {
         _current = null;
+        // It may lie in the buffers of the frames.
+        _restOfBatch = _restOfBatch.ToArray();
         // What was read ahead is still to be given out.
         if (_ahead is null)
             frames.Forget();
     }
 
     /// <summary>
-    /// Receives what comes behind the present message, which is not valid any more. Called again, it gives the same task until a
+    /// Receives what comes behind the present message, after <see cref="Forget"/>. Called again, it gives the same task until a
     /// message is put aside; what is not put aside is the next that <see cref="ReceiveAsync"/> gives.
     /// </summary>
     internal Task<Received> ReceiveAheadAsync()
@@ -98,9 +125,10 @@ internal sealed class MessageReader(FrameReader frames, MessageLimit asideLimit,
         return Task.CompletedTask;
     }
 
-    /// <summary>Forgets what was put aside, and gives its room back.</summary>
+    /// <summary>Forgets the rest of a batch and what was put aside, and gives its room back.</summary>
     internal void DropAside()
     {
+        _restOfBatch = default;
         while (_aside.Count > 0)
             TakeAside();
     }
@@ -132,6 +160,15 @@ internal sealed class MessageReader(FrameReader frames, MessageLimit asideLimit,
 
     private bool IsOutOfPatience()
         => time.GetElapsedTime(_waitsSince ??= time.GetTimestamp()) >= (frames.Message.Length > MessageLimit.LittleBytes ? PatienceOfLarge : MessageLimit.Patience);
+
+    private ReadOnlyMemory<byte> TakeFromBatch()
+    {
+        var requests = _restOfBatch[1..];
+        var length = requests.Span.IndexOf(RecordSeparator) is >= 0 and var next ? next : requests.Length;
+        // Even an empty slice would keep the buffer alive.
+        _restOfBatch = length < requests.Length ? requests[length..] : default;
+        return requests[..length];
+    }
 
     private byte[] TakeAside()
     {
