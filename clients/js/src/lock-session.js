@@ -17,6 +17,8 @@ const pauseBeforeRenewal = (leftMs, ttlMs) => Math.min(Math.max(leftMs / 2, SHOR
 export class LockSession {
     /** Called once, when it is over. */
     ended = () => {};
+    /** Called before the unlock is sent. */
+    unlocks = () => {};
     #options;
     #name;
     #connection;
@@ -105,6 +107,7 @@ export class LockSession {
         if (this.isHeld) {
             // The next owner may have it long before the answer is here. Not within this call, which a listener may repeat.
             queueMicrotask(() => this.#lost.abort(released));
+            this.unlocks();
             // When it is not answered, the goodbye frees the lock, or the end of the connection does.
             isFree = await this.#connection.ask(unlockRequest(this.#name), UNLOCK_TIMEOUT_MS).then((reply) => reply.success, () => false);
         }

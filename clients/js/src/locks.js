@@ -121,6 +121,8 @@ export class Locks {
         const session = new LockSession(connection, this.#pool, this.#options, name);
         this.#sessions.add(session);
         session.ended = () => this.#sessions.delete(session);
+        // Or the unlock would overtake the writes that were made under the lock.
+        session.unlocks = () => this.#sheet.flush();
         return session;
     }
 

@@ -16,6 +16,7 @@ const KINDS = new Set(['sheet_state', 'sheet_resume', 'replicate', 'invalidate',
  * @property {number} token
  * @property {number} deleted
  * @property {number} ttl_ms
+ * @property {number} [batch_bytes]
  * @property {string} [prefix]
  * @property {string} [suffix]
  * @property {boolean} all
@@ -61,6 +62,7 @@ export function readMessage(text) {
             case 'token':
             case 'deleted':
             case 'ttl_ms':
+            case 'batch_bytes':
                 message[name] = readInteger(text, from, to);
                 break;
             case 'success':

@@ -28,6 +28,11 @@ export class PendingRequest {
         return this.isSent || this.mayHaveHappened;
     }
 
+    /** Whether somebody has asked for the promise of its result. */
+    get isAwaited() {
+        return this.#resolve !== undefined;
+    }
+
     /** The promise of its result. A request that nobody asks for one tells of its failure in another way, or not at all. */
     toPromise() {
         return new Promise((resolve, reject) => {

@@ -11,7 +11,7 @@ const SENT_AWAY_MS = 2_000;
  * overtaken.
  */
 export class RequestQueue {
-    /** Called when there is something to send. */
+    /** @type {(request: import('./pending-request.js').PendingRequest) => void} called with each new one */
     wake = () => {};
     /** Called when all is answered. */
     emptied = () => {};
@@ -46,7 +46,7 @@ export class RequestQueue {
         request.begin();
         this.#unsent.push(request);
         this.#watch();
-        this.wake();
+        this.wake(request);
     }
 
     /** The next request to send, now counted as sent; undefined: there is none. */

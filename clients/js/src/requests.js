@@ -10,27 +10,25 @@ const LONE_SURROGATE = /\p{Surrogate}/u;
 const open = ({ sheet, password, createSheet }, fields) => write('open', { sheet, password, create: createSheet ? undefined : false, linger: true, ...fields });
 
 /** `replaces` is the last session that anything was sent in: nothing of that may come late. */
-export const openRequest = (options, { index, epoch }, replaces) => (options.localCopy ? open(options, { since: index, epoch, replaces }) : quietOpenRequest(options, replaces));
+export const openRequest = (options, { index, epoch }, replaces) =>
+    open(options, { ...(options.localCopy ? { since: index, epoch } : { subscribe: false }), replaces, batches: true });
 
 /** Nothing is heard on the connection but answers. */
 export const quietOpenRequest = (options, replaces) => open(options, { subscribe: false, replaces });
 
-export const getRequest = (key) => write('get', { key, with_ttl: true });
+export const getRequest = (key) => about('get', key, ',"with_ttl":true');
 
 export const statsRequest = () => write('stats', {});
 
 export const touchRequest = (keys) => write('touch', { keys });
 
-export function setRequest(key, raw, options) {
-    const head = write('set', { key, ...lifetime(options), ...condition(options) });
-    return `${head.slice(0, -1)},"value":${raw}}`;
-}
+export const setRequest = (key, raw, options) => about('set', key, `${lifetime(options)}${condition(options)},"value":${raw}`);
 
-export const setNullRequest = (key, options) => write('set_null', { key, ...lifetime(options), ...condition(options) });
+export const setNullRequest = (key, options) => about('set_null', key, lifetime(options) + condition(options));
 
-export const incrementRequest = (key, by, options) => write('increment', { key, by, ...lifetime(options), ...condition(options) });
+export const incrementRequest = (key, by, options) => about('increment', key, `,"by":${by}${lifetime(options)}${condition(options)}`);
 
-export const deleteRequest = (key, options) => write('delete', { key, ...condition(options) });
+export const deleteRequest = (key, options) => about('delete', key, condition(options));
 
 export const deletePrefixRequest = (prefix) => write('delete_prefix', { prefix });
 
@@ -91,10 +89,7 @@ export function toRaw(value) {
 export const isConditional = (options) => options?.ifVersion !== undefined || options?.fence !== undefined;
 
 function lifetime({ ttlSeconds, jitter } = {}) {
-    return {
-        ttl: ttlSeconds === undefined ? undefined : wholeSeconds('ttlSeconds', ttlSeconds),
-        jitter: jitter ? true : undefined,
-    };
+    return field('ttl', ttlSeconds === undefined ? undefined : wholeSeconds('ttlSeconds', ttlSeconds)) + field('jitter', jitter ? true : undefined);
 }
 
 function condition({ ifVersion, fence } = {}) {
@@ -102,7 +97,7 @@ function condition({ ifVersion, fence } = {}) {
         throw new RangeError(`ifVersion must be a version, or 0 for no key, not ${ifVersion}.`);
     if (fence !== undefined && !(typeof fence?.lock === 'string' && Number.isSafeInteger(fence.token)))
         throw new TypeError('fence must be that of a held lock: { lock, token }.');
-    return { if_version: ifVersion, fence: fence && { key: fence.lock, token: fence.token } };
+    return field('if_version', ifVersion) + field('fence', fence && { key: fence.lock, token: fence.token });
 }
 
 /** Beyond it JSON has an exponent, which is no integer to the server. */
@@ -114,3 +109,8 @@ function whole(what, number) {
 
 // Fields that are undefined are left out.
 const write = (action, fields) => JSON.stringify({ action, ...fields });
+
+/** A request about one key. These are the frequent ones, and joining texts is several times as fast as spreading objects. */
+const about = (action, key, fields) => `{"action":"${action}","key":${JSON.stringify(key)}${fields}}`;
+
+const field = (name, value) => (value === undefined ? '' : `,"${name}":${JSON.stringify(value)}`);

@@ -1,3 +1,4 @@
+import { Batch } from './batch.js';
 import { Connection } from './connection.js';
 import { closed, unavailable } from './errors.js';
 import { NodeList } from './node-list.js';
@@ -40,6 +41,9 @@ export class SheetSession {
     #metrics;
     #nodes;
     #connection;
+    /** Of that connection, once it is opened. Empty between two calls of `flush`. */
+    #batch;
+    #flushIsDue = false;
     #heard = { index: 0, epoch: undefined };
     /** The first answer on the connection is to a question that stands behind all that was missed. */
     #catchesUp = false;
@@ -56,7 +60,7 @@ export class SheetSession {
         this.#metrics = metrics;
         this.#nodes = new NodeList(options.nodes);
         this.#outage = new Outage(options.connectTimeoutMs + options.maxReconnectDelayMs);
-        requests.wake = () => this.#send();
+        requests.wake = (request) => (request.isAwaited ? this.#flushSoon() : this.flush());
         requests.obstacle = () => this.lastError;
         // Whoever does not wait for it hears of the failure from the state and from each request.
         this.#ready.promise.catch(() => {});
@@ -126,6 +130,17 @@ export class SheetSession {
         this.#finish(closed());
     }
 
+    /** Sends what waits, as far as the connection takes it. */
+    flush() {
+        while (this.#connection?.hasRoom) {
+            const request = this.#requests.takeUnsent();
+            if (!request)
+                break;
+            this.#batch.add(request.message);
+        }
+        this.#batch?.flush();
+    }
+
     /** Says goodbye. `run` returns after it. */
     close() {
         this.#closing.abort();
@@ -139,13 +154,14 @@ export class SheetSession {
             const connection = new Connection(url, this.#options, openRequest(this.#options, this.#heard, this.at?.session), {
                 opened: (at) => {
                     this.at = at;
+                    this.#batch = new Batch((message) => connection.send(message), at.batch_bytes ?? 0);
                     this.#nodes.learn(at.nodes);
                     // The content may be large and the line slow.
                     connection.limitSilence(Math.max(this.#options.keepAliveTimeoutMs, this.#options.requestTimeoutMs) * 2 ** this.#slowLoads);
                     this.#catchesUp = this.#heard.index > 0 || !this.#options.localCopy;
                     if (this.#catchesUp)
                         connection.send(statsRequest());
-                    this.#send();
+                    this.flush();
                 },
                 heard: (message) => {
                     if (this.#take(message) && followedAt === undefined) {
@@ -153,7 +169,7 @@ export class SheetSession {
                         this.#slowLoads = 0;
                         connection.limitSilence(this.#options.keepAliveTimeoutMs);
                     }
-                    this.#send();
+                    this.flush();
                 },
                 silent: () => this.#probe(),
                 ended: (end) => {
@@ -193,7 +209,7 @@ export class SheetSession {
                 break;
         }
         if (message.index > this.#heard.index)
-            this.#heard = { ...this.#heard, index: message.index };
+            this.#heard.index = message.index;
         return false;
     }
 
@@ -206,13 +222,15 @@ export class SheetSession {
         this.#ready.resolve();
     }
 
-    #send() {
-        while (this.#connection?.hasRoom) {
-            const request = this.#requests.takeUnsent();
-            if (!request)
-                return;
-            this.#connection.send(request.message);
-        }
+    /** Who waits for an answer lets the others of this turn ask too, and all leave together. */
+    #flushSoon() {
+        if (this.#flushIsDue)
+            return;
+        this.#flushIsDue = true;
+        queueMicrotask(() => {
+            this.#flushIsDue = false;
+            this.flush();
+        });
     }
 
     /** Asks for a sign of life: a touch of no keys changes nothing. */

@@ -434,7 +434,7 @@ test('Whoever waits for a client that is closed before it has loaded hears of it
 
 test('A client without a copy is sent nothing but answers', async () => {
     const node = await start(async (peer) => {
-        assert.deepEqual(await peer.next(), { action: 'open', sheet: 's', password: 'secret', create: false, linger: true, subscribe: false });
+        assert.deepEqual(await peer.next(), { action: 'open', sheet: 's', password: 'secret', create: false, linger: true, subscribe: false, batches: true });
         peer.send({ success: true, nodes: [] });
         await peer.catchUp();
         assert.equal((await peer.next()).action, 'get');
