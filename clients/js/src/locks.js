@@ -121,7 +121,7 @@ export class Locks {
         const session = new LockSession(connection, this.#pool, this.#options, name);
         this.#sessions.add(session);
         session.ended = () => this.#sessions.delete(session);
-        // Or the unlock would overtake the writes that were made under the lock.
+        // The writes that were made under the lock leave first. Only awaiting them makes sure that they also arrive first.
         session.unlocks = () => this.#sheet.flush();
         return session;
     }

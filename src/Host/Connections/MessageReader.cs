@@ -36,6 +36,9 @@ internal sealed class MessageReader(FrameReader frames, MessageLimit asideLimit,
     /// <summary>The message, if it is not that of the frames.</summary>
     private ReadOnlyMemory<byte>? _current;
     private ReadOnlyMemory<byte> _restOfBatch;
+
+    /// <summary>Of the whole batch that the message is of, or zero.</summary>
+    private int _batchBytes;
     private long _bytesAside;
     private Task<Received>? _ahead;
 
@@ -49,7 +52,7 @@ internal sealed class MessageReader(FrameReader frames, MessageLimit asideLimit,
     internal long Arrivals => frames.Arrivals;
 
     /// <summary>Whether the message arrived with little else, unlike those of a bulk load.</summary>
-    internal bool CameWithLittle => frames.ArrivedBytes - Message.Length <= LittleElseBytes;
+    internal bool CameWithLittle => Math.Max(frames.ArrivedBytes, _batchBytes) - Message.Length <= LittleElseBytes;
 
     /// <summary>The close code for a client that broke the protocol.</summary>
     internal ushort? Breach => frames.Breach;
@@ -62,6 +65,8 @@ internal sealed class MessageReader(FrameReader frames, MessageLimit asideLimit,
 
     internal ValueTask<Received> ReceiveAsync()
     {
+        if (_restOfBatch.IsEmpty)
+            _batchBytes = 0;
         if (!_restOfBatch.IsEmpty || _aside.Count > 0)
         {
             _current = _restOfBatch.IsEmpty ? TakeAside() : TakeFromBatch();
@@ -82,7 +87,7 @@ internal sealed class MessageReader(FrameReader frames, MessageLimit asideLimit,
             return Received.Message;
         if (message.Length > maxBatchBytes)
             return Received.TooLarge;
-        _restOfBatch = message;
+        (_restOfBatch, _batchBytes) = (message, message.Length);
         _current = TakeFromBatch();
         return Received.Message;
     }
@@ -163,6 +168,7 @@ internal sealed class MessageReader(FrameReader frames, MessageLimit asideLimit,
 
     private ReadOnlyMemory<byte> TakeFromBatch()
     {
+        frames.NoteSignOfLife();
         var requests = _restOfBatch[1..];
         var length = requests.Span.IndexOf(RecordSeparator) is >= 0 and var next ? next : requests.Length;
         // Even an empty slice would keep the buffer alive.

@@ -108,9 +108,12 @@ internal sealed class FrameReader : IDisposable
     {
         if (Advance() is not { } received)
             return ReadOnAsync();
-        _keepAlive.Heard(); // however long ago it came: a pong would wait behind it
+        NoteSignOfLife();
         return new(received);
     }
+
+    /// <summary>For each request that is given out, however long ago it came: a pong would wait behind it.</summary>
+    internal void NoteSignOfLife() => _keepAlive.Heard();
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))] // once for each message of a client that waits for the answer
     private async ValueTask<Received> ReadOnAsync()

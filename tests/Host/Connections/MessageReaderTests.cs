@@ -61,6 +61,23 @@ public sealed class MessageReaderTests
         Assert.Equal((Received.NoRoom, 0), (await reader.ReceiveAsync(), _large.TakenBytes));
     }
 
+    /// <summary>Or a bulk load would overtake others as a lone write does.</summary>
+    [Fact]
+    public async Task A_long_batch_is_much_however_little_arrived_last()
+    {
+        byte[] sent = [.. Frame(Last | Text, string.Concat(Enumerable.Repeat("\u001e{}", 1000))), .. Frame(Last | Text, "{}")];
+        var outbox = new FeedClient().Outbox;
+        using var end = new MemoryStream(sent[^20..]);
+        using var frames = new FrameReader(end, sent.AsSpan(..^20), LimitBytes, _large, new(), outbox, new(outbox, static () => { }));
+        var reader = new MessageReader(frames, _aside, _time);
+        for (var request = 0; request <= 1000; request++)
+        {
+            Assert.Equal(Received.Message, await reader.ReceiveAsync());
+            reader.Unpack(MessageReader.MaxBatchBytes);
+            Assert.Equal((2, request == 1000), (reader.Message.Length, reader.CameWithLittle));
+        }
+    }
+
     /// <summary>Reads ahead and offers that message; false if it has to wait.</summary>
     private static async Task<bool> IsSettled(MessageReader reader)
     {

@@ -52,6 +52,21 @@ public sealed class KeepAliveTests
     }
 
     [Fact]
+    public async Task Nor_is_it_while_a_batch_is()
+    {
+        var limit = new MessageLimit(1 << 20, TimeProvider.System);
+        using var frames = new FrameReader(Stream.Null, [0x81, 0x83, 0, 0, 0, 0, 0x1E, 0x1E, 0x1E], 1024, limit, new(), _client.Outbox, _keepAlive);
+        var reader = new MessageReader(frames, limit, TimeProvider.System);
+        for (var request = 0; request < 3; request++)
+        {
+            Assert.Equal(Received.Message, await reader.ReceiveAsync());
+            reader.Unpack(MessageReader.MaxBatchBytes);
+            Count(KeepAlive.Patience);
+        }
+        Assert.False(_client.WasCutOff.Task.IsCompleted);
+    }
+
+    [Fact]
     public async Task A_client_that_takes_what_waits_is_there_however_slowly()
     {
         using var slow = new SlowStream();
