@@ -24,8 +24,8 @@ internal sealed class ReadBatch
 
     internal bool IsFull => _items.Count >= MaxReads || Bytes >= KeptBytes;
 
-    /// <summary>How many they are; null: their answers are likely to take long, as those of a dump or of a pipeline of long values do.</summary>
-    internal int? Gets => _hasDump || (LastWasLong && _items.Count > CacheNode.FewGets) ? null : _items.Count;
+    /// <summary>Null: a dump is among them.</summary>
+    internal WaitingGets? Gets => _hasDump ? null : new(_items.Count, LastWasLong);
 
     /// <summary>Whether the last that was answered had more bytes than an event loop copies. It outlasts <see cref="Clear"/>.</summary>
     internal bool LastWasLong { get; set; }

@@ -13,16 +13,12 @@ internal sealed class ReadBarrier(ReplicatedStore store, Func<IReadRoute?> route
     private const int MaxUnderWay = 4;
     private static readonly TimeSpan RetryAfter = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>While reads wait in the pool, those that follow come in small groups: so one small group does not say that the load is over.</summary>
-    private static readonly TimeSpan CalmAfter = TimeSpan.FromMilliseconds(250);
-
     private readonly Lock _gate = new();
     private readonly WorkSignal _wanted = new();
     private readonly SemaphoreSlim _slots = new(MaxUnderWay);
     private readonly List<ReadGroup> _underWay = new(MaxUnderWay);
     private ReadGroup? _next;
-    private int _lastCount;
-    private long _lastLargeAt;
+    private ReadGroup? _last;
     private bool _isClosed;
     private bool _isOver;
     private long _confirmations;
@@ -31,8 +27,8 @@ internal sealed class ReadBarrier(ReplicatedStore store, Func<IReadRoute?> route
     internal long Confirmations => Volatile.Read(ref _confirmations);
 
     /// <summary>Completes when a read of this node's store is linearizable; false when no majority confirmed it in time.</summary>
-    /// <param name="gets">How many gets the caller answers then; null: it does something that may take longer.</param>
-    internal ValueTask<bool> PassAsync(int? gets = null) => JoinAsync(gets, isProbe: false);
+    /// <param name="gets">What the caller answers then; null: it does something that may take longer.</param>
+    internal ValueTask<bool> PassAsync(WaitingGets? gets = null) => JoinAsync(gets, isProbe: false);
 
     /// <summary>The same, also while the barrier is closed.</summary>
     internal Task<bool> ProbeAsync() => JoinAsync(gets: null, isProbe: true).AsTask();
@@ -80,14 +76,14 @@ internal sealed class ReadBarrier(ReplicatedStore store, Func<IReadRoute?> route
         }
     }
 
-    private ValueTask<bool> JoinAsync(int? gets, bool isProbe)
+    private ValueTask<bool> JoinAsync(WaitingGets? gets, bool isProbe)
     {
         ValueTask<bool> passed;
         lock (_gate)
         {
             if (_isOver || (_isClosed && !isProbe))
                 return new(false);
-            passed = (_next ??= new(_lastCount, isCalm: time.GetElapsedTime(_lastLargeAt) > CalmAfter)).JoinAsync(gets);
+            passed = (_next ??= new(_last, time)).JoinAsync(gets);
         }
         _wanted.Raise();
         return passed;
@@ -100,11 +96,8 @@ internal sealed class ReadBarrier(ReplicatedStore store, Func<IReadRoute?> route
         lock (_gate)
         {
             (batch, _next) = (_next, null);
-            _lastCount = batch?.Count ?? 0;
-            if (batch is { IsLarge: true })
-                _lastLargeAt = time.GetTimestamp();
             if (batch is not null)
-                _underWay.Add(batch);
+                _underWay.Add(_last = batch);
         }
         var passed = false;
         try

@@ -4,13 +4,14 @@ namespace AdvoCache.Log;
 
 /// <summary>
 /// The reads that share one confirmation. Short ones go on on the event loop that took them, if that also hears the confirmation: waking another thread would cost more than
-/// their answers take. So do pipelines of gets, while those of all together are few and have been for a while (docs/adr/0115). All others go on in the pool.
+/// their answers take. So do pipelines of gets with short replies, while those of all together are few and have been for a while (docs/adr/0115). All others go on in the pool.
 /// Invariant: nobody joins once it may be answered, and the first answer stands.
 /// </summary>
-/// <param name="expected">About how many will join.</param>
-/// <param name="isCalm">No group before it has been large lately.</param>
-internal sealed class ReadGroup(int expected = 0, bool isCalm = true) : IValueTaskSource<bool>
+internal sealed class ReadGroup : IValueTaskSource<bool>
 {
+    /// <summary>So many gets that come together are a short read; more are a pipeline.</summary>
+    internal const int FewGets = 4;
+
     /// <summary>In a group with more, pipelines are worth the other processors.</summary>
     internal const int MaxGetsWithPipelines = 256;
 
@@ -23,21 +24,42 @@ internal sealed class ReadGroup(int expected = 0, bool isCalm = true) : IValueTa
     /// <summary>The tokens by which it is awaited. It is never used again, so they need not tell its uses apart.</summary>
     private const short ShortRead = 0, Pipeline = 1, LongRead = 2;
 
-    private readonly List<(EventLoop? Loop, short Kind, Action<object?> GoOn, object? State)> _waiting = new(expected);
+    /// <summary>While reads wait in the pool, those that follow come in small groups: so one small group does not say that the load is over.</summary>
+    internal static readonly TimeSpan CalmAfter = TimeSpan.FromMilliseconds(250);
+
+    private readonly List<(EventLoop? Loop, short Kind, Action<object?> GoOn, object? State)> _waiting;
+    private readonly long _beganAt;
+
+    /// <summary>When the last large group before it began; null: none did within <see cref="CalmAfter"/>.</summary>
+    private readonly long? _lastLargeAt;
     private volatile bool _isAnswered;
     private bool _hasPassed;
+    private int _joined;
     private int _gets;
 
-    /// <summary>How many have joined.</summary>
-    internal int Count { get; private set; }
+    /// <param name="last">The group before it, which nobody joins any more.</param>
+    /// <param name="time">To tell how long ago one was large.</param>
+    internal ReadGroup(ReadGroup? last, TimeProvider time)
+    {
+        _waiting = new(last?._joined ?? 0);
+        _beganAt = time.GetTimestamp();
+        var largeAt = last is { IsLarge: true } ? last._beganAt : last?._lastLargeAt;
+        _lastLargeAt = largeAt is { } at && time.GetElapsedTime(at, _beganAt) <= CalmAfter ? at : null;
+    }
 
-    internal bool IsLarge => _gets > MaxGetsWithPipelines;
+    private bool IsLarge => _gets > MaxGetsWithPipelines;
 
     /// <summary>Under the barrier's gate. Who awaits it gets no synchronization context back.</summary>
-    internal ValueTask<bool> JoinAsync(int? gets)
+    internal ValueTask<bool> JoinAsync(WaitingGets? gets)
     {
-        _gets += gets ?? 0;
-        return new(this, ++Count > MaxOnLoops || gets is null ? LongRead : gets <= CacheNode.FewGets ? ShortRead : Pipeline);
+        var (kind, count) = gets switch
+        {
+            { Count: <= FewGets } few => (ShortRead, few.Count),
+            { LastWereLong: false } many => (Pipeline, many.Count),
+            _ => (LongRead, 0),
+        };
+        _gets += count;
+        return new(this, ++_joined > MaxOnLoops ? LongRead : kind);
     }
 
     /// <summary>The caller may hold locks.</summary>
@@ -53,6 +75,8 @@ internal sealed class ReadGroup(int expected = 0, bool isCalm = true) : IValueTa
         var isCrowd = _waiting.Count + ThreadPool.PendingWorkItemCount > MaxInPool;
         foreach (var (loop, kind, goOn, state) in _waiting)
             Wake(loop, kind, goOn, state, isCrowd);
+        // The barrier keeps its last group, which is not to keep connections.
+        _waiting.Clear();
     }
 
     ValueTaskSourceStatus IValueTaskSource<bool>.GetStatus(short token) => _isAnswered ? ValueTaskSourceStatus.Succeeded : ValueTaskSourceStatus.Pending;
@@ -75,7 +99,7 @@ internal sealed class ReadGroup(int expected = 0, bool isCalm = true) : IValueTa
 
     private void Wake(EventLoop? loop, short kind, Action<object?> goOn, object? state, bool isCrowd)
     {
-        if (loop is not null && loop == EventLoop.Current && (kind == ShortRead || (isCalm && !IsLarge)))
+        if (loop is not null && loop == EventLoop.Current && (kind == ShortRead || (_lastLargeAt is null && !IsLarge)))
             EventLoop.Later(goOn, state!);
         else if (isCrowd)
             _ = ReadScheduler.RunAsync(goOn, state);

@@ -22,16 +22,15 @@ public sealed class ReadBatchTests
     }
 
     [Theory]
-    [InlineData(CacheNode.FewGets + 1, false, CacheNode.FewGets + 1)]
-    [InlineData(CacheNode.FewGets + 1, true, null)]
-    [InlineData(CacheNode.FewGets, true, CacheNode.FewGets)]
-    public void A_pipeline_is_taken_to_be_as_long_as_the_last(int gets, bool lastWasLong, int? told)
+    [InlineData(3, false)]
+    [InlineData(5, true)]
+    public void It_tells_of_its_gets_and_of_the_last_replies_unless_it_has_a_dump(int gets, bool lastWasLong)
     {
         var batch = new ReadBatch { LastWasLong = lastWasLong };
         batch.Clear();
         for (var get = 0; get < gets; get++)
             batch.Add(RequestAction.Get, new());
-        Assert.Equal(told, batch.Gets);
+        Assert.Equal(new WaitingGets(gets, lastWasLong), batch.Gets);
 
         batch.Add(RequestAction.Dump, new());
         Assert.Null(batch.Gets);

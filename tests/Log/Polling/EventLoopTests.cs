@@ -2,11 +2,13 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using AdvoCache.Log;
 using AdvoCache.Tests.Log.Raft;
+using Microsoft.Extensions.Time.Testing;
 
 namespace AdvoCache.Tests.Log.Polling;
 
 public sealed class EventLoopTests : IDisposable
 {
+    private const int Pipeline = ReadGroup.FewGets + 1;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     private readonly EventLoops _loops = new(1);
@@ -225,27 +227,44 @@ public sealed class EventLoopTests : IDisposable
     [LinuxFact]
     public async Task All_short_reads_go_on_on_the_loop_that_hears_their_confirmation_and_no_long_one()
     {
-        bool[] areShort = [false, true, true, false, true];
-        var group = new ReadGroup();
-        Task<bool>[] reads = [];
-        await ServeAsync(() => reads = [.. areShort.Select(isShort => GoesOnOnLoopAsync(group.JoinAsync(isShort ? CacheNode.FewGets : null)))]);
-        await ServeAsync(() => group.Answer(passed: true));
-        Assert.Equal(areShort, await Task.WhenAll(reads).WaitAsync(Patience));
+        WaitingGets?[] reads = [null, new(ReadGroup.FewGets), new(ReadGroup.FewGets, LastWereLong: true), new(Pipeline, LastWereLong: true), new(1)];
+        var onLoop = await GoOnOnLoopAsync(new(last: null, TimeProvider.System), reads);
+        Assert.Equal([false, true, true, false, true], onLoop);
     }
 
     [LinuxFact]
     public async Task Pipelines_of_gets_stay_on_the_loop_while_all_together_are_few()
     {
-        const int Pipeline = CacheNode.FewGets + 1;
-        foreach (var (beyond, isCalm) in ((int, bool)[])[(0, true), (1, true), (0, false)])
+        foreach (var beyond in (int[])[0, 1])
         {
-            int[] sizes = [Pipeline, CacheNode.FewGets, ReadGroup.MaxGetsWithPipelines - Pipeline - CacheNode.FewGets + beyond];
-            var (group, areFew) = (new ReadGroup(isCalm: isCalm), beyond == 0 && isCalm);
-            Task<bool>[] reads = [];
-            await ServeAsync(() => reads = [.. sizes.Select(gets => GoesOnOnLoopAsync(group.JoinAsync(gets)))]);
-            await ServeAsync(() => group.Answer(passed: true));
-            Assert.Equal([areFew, true, areFew], await Task.WhenAll(reads).WaitAsync(Patience));
+            WaitingGets?[] reads = [new(Pipeline), new(ReadGroup.FewGets), new(ReadGroup.MaxGetsWithPipelines - Pipeline - ReadGroup.FewGets + beyond)];
+            var onLoop = await GoOnOnLoopAsync(new(last: null, TimeProvider.System), reads);
+            Assert.Equal([beyond == 0, true, beyond == 0], onLoop);
         }
+    }
+
+    [LinuxFact]
+    public async Task After_a_large_group_pipelines_leave_the_loop_for_a_while_however_many_small_ones_follow()
+    {
+        var time = new FakeTimeProvider();
+        var group = new ReadGroup(last: null, time);
+        await GoOnOnLoopAsync(group, [new(ReadGroup.MaxGetsWithPipelines + 1)]);
+        foreach (var (pause, isCalm) in ((TimeSpan, bool)[])[(TimeSpan.Zero, false), (ReadGroup.CalmAfter, false), (TimeSpan.FromTicks(1), true)])
+        {
+            time.Advance(pause);
+            group = new(group, time);
+            var onLoop = await GoOnOnLoopAsync(group, [new(Pipeline), new(1)]);
+            Assert.Equal([isCalm, true], onLoop);
+        }
+    }
+
+    /// <summary>Which of these reads go on on the loop, when they join a group there and it is confirmed there.</summary>
+    private async Task<bool[]> GoOnOnLoopAsync(ReadGroup group, WaitingGets?[] reads)
+    {
+        Task<bool>[] waiting = [];
+        await ServeAsync(() => waiting = [.. reads.Select(gets => GoesOnOnLoopAsync(group.JoinAsync(gets)))]);
+        await ServeAsync(() => group.Answer(passed: true));
+        return await Task.WhenAll(waiting).WaitAsync(Patience);
     }
 
     private static async Task<bool> GoesOnOnLoopAsync(ValueTask<bool> awaited)

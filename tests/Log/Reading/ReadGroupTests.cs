@@ -10,7 +10,7 @@ public sealed class ReadGroupTests
     [Fact]
     public async Task The_first_answer_stands()
     {
-        var group = new ReadGroup();
+        var group = new ReadGroup(last: null, TimeProvider.System);
         var read = group.JoinAsync(gets: null);
 
         group.Answer(passed: false);
@@ -22,7 +22,7 @@ public sealed class ReadGroupTests
     [Fact]
     public async Task A_read_that_begins_to_wait_just_after_the_answer_goes_on()
     {
-        var group = new ReadGroup();
+        var group = new ReadGroup(last: null, TimeProvider.System);
         var wentOn = new TaskCompletionSource();
         group.Answer(passed: true);
 
@@ -36,7 +36,7 @@ public sealed class ReadGroupTests
     public async Task A_heartbeat_does_not_wait_for_a_whole_crowd()
     {
         const int Crowd = 20_000;
-        var group = new ReadGroup();
+        var group = new ReadGroup(last: null, TimeProvider.System);
         var heartbeat = new TaskCompletionSource();
         var reads = Enumerable.Range(0, Crowd).Select(_ => GoesFirstAsync()).ToArray();
 
