@@ -38,7 +38,7 @@ public sealed partial class AdvoCacheClient : IAsyncDisposable, IDisposable
         _logger = logger ?? NullLogger.Instance;
         _serializer = new(options.Json);
         _mayNotRead = !options.LocalCopy || options.DisconnectedReads == DisconnectedReads.Fail;
-        _requests = new(options.MaxPendingRequests, options.Time);
+        _requests = new(options.MaxPendingRequests, options.MaxPendingBytes, options.Time);
         _lockConnections = new(options.Time);
         _metrics = new(options.Sheet, () => _cache.Count, () => _requests.Count, () => Lag.TotalSeconds);
         _changes = new(_logger);

@@ -48,6 +48,11 @@ public sealed record AdvoCacheClientOptions
     /// <summary>The most requests that wait for their answers; one more is refused. Default: 100,000.</summary>
     public int MaxPendingRequests { get; init; } = 100_000;
 
+    /// <summary>
+    /// The most bytes that the messages of those requests have together; one that would go beyond is refused, unless it is the only one. With a local copy a value takes as much again. Default: 256 MiB.
+    /// </summary>
+    public long MaxPendingBytes { get; init; } = 256L * 1024 * 1024;
+
     /// <summary>What local reads do while there is no connection. Default: they answer from the last known state.</summary>
     public DisconnectedReads DisconnectedReads { get; init; } = DisconnectedReads.Serve;
 
@@ -106,6 +111,7 @@ public sealed record AdvoCacheClientOptions
         ArgumentOutOfRangeException.ThrowIfGreaterThan(RequestTimeout, LongestWait);
         ArgumentOutOfRangeException.ThrowIfLessThan(TouchInterval, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfLessThan(MaxPendingRequests, 1);
+        ArgumentOutOfRangeException.ThrowIfLessThan(MaxPendingBytes, 1);
     }
 }
 

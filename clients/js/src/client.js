@@ -57,7 +57,7 @@ export class AdvoCache extends LocalReads {
         this.#metrics = metrics;
         this.#options = completeOptions(options);
         this.#overlaid = this.#options.localCopy ? cache : NO_COPY;
-        this.#requests = new RequestQueue({ maxPending: this.#options.maxPendingRequests, timeoutMs: this.#options.requestTimeoutMs });
+        this.#requests = new RequestQueue(this.#options);
         this.#session = new SheetSession(this.#options, this.#cache, this.#requests, metrics);
         this.#locks = new Locks(this.#options, this.#session);
         this.#session.stateChanged = (state, error) => this.#stateChanged(state, error);

@@ -41,6 +41,8 @@ export interface ConnectOptions {
     touchIntervalMs?: number | undefined;
     /** The most requests that wait for their answers; one more fails as `rate_limited`. Default: 100,000. */
     maxPendingRequests?: number | undefined;
+    /** The most that their messages have together, a byte for each UTF-16 unit; one that would go beyond fails as `rate_limited`, unless it is the only one. Default: 256 MiB. */
+    maxPendingBytes?: number | undefined;
     /**
      * Whether the client keeps a copy of the sheet that follows every change. Default: yes. Without one it suits a function that asks for a few keys and ends: it connects as fast however
      * large the sheet is. `fetch` and writes are as ever; local reads, and what builds on them, throw.

@@ -10,6 +10,7 @@ const DEFAULTS = {
     keepAliveTimeoutMs: 10_000,
     touchIntervalMs: 5_000,
     maxPendingRequests: 100_000,
+    maxPendingBytes: 256 * 1024 * 1024,
     disconnectedReads: 'serve',
     unansweredWrites: 'sendAgain',
     localCopy: true,
@@ -34,6 +35,7 @@ export function completeOptions(given) {
         checkNumber(name, options[name], { above: 0 });
     checkNumber('touchIntervalMs', options.touchIntervalMs, { least: 0 });
     checkNumber('maxPendingRequests', options.maxPendingRequests, { least: 1 });
+    checkNumber('maxPendingBytes', options.maxPendingBytes, { least: 1 });
     for (const [name, allowed] of Object.entries(CHOICES)) {
         if (!allowed.includes(options[name]))
             throw new RangeError(`${name} must be ${allowed.map((choice) => typeof choice === 'string' ? `'${choice}'` : choice).join(' or ')}, not ${options[name]}.`);

@@ -21,15 +21,19 @@ export class RequestQueue {
     #unsent = new Fifo();
     /** Reads that the node could not answer, and the next one may. */
     #refused = new Set();
+    /** Of all messages; a unit of a text counts as one. */
+    #bytes = 0;
     #maxPending;
+    #maxBytes;
     #timeoutMs;
     #timer;
     #closed;
 
-    /** @param {{ maxPending: number, timeoutMs: number }} limits */
-    constructor({ maxPending, timeoutMs }) {
-        this.#maxPending = maxPending;
-        this.#timeoutMs = timeoutMs;
+    /** @param {{ maxPendingRequests: number, maxPendingBytes: number, requestTimeoutMs: number }} limits */
+    constructor({ maxPendingRequests, maxPendingBytes, requestTimeoutMs }) {
+        this.#maxPending = maxPendingRequests;
+        this.#maxBytes = maxPendingBytes;
+        this.#timeoutMs = requestTimeoutMs;
     }
 
     get length() {
@@ -42,9 +46,12 @@ export class RequestQueue {
             throw new AdvoCacheError(this.#closed.code, this.#closed.message, { cause: this.#closed });
         if (this.length >= this.#maxPending)
             throw new AdvoCacheError('rate_limited', `${this.#maxPending} requests wait for their answers already.`);
+        if (this.length > 0 && this.#bytes + request.message.length > this.#maxBytes)
+            throw new AdvoCacheError('rate_limited', `The requests that wait for their answers would have more than ${this.#maxBytes} bytes.`);
         request.deadline = now() + this.#timeoutMs;
         request.begin();
         this.#unsent.push(request);
+        this.#bytes += request.message.length;
         this.#watch();
         this.wake(request);
     }
@@ -67,7 +74,7 @@ export class RequestQueue {
         if (reply.code === 'unavailable' && !request.mayTakeEffect && !request.isGivenUp)
             this.#refuse(request, reply);
         else
-            request.answered(reply);
+            this.#leaving(request).answered(reply);
         if (this.length === 0)
             this.emptied();
         return true;
@@ -96,7 +103,7 @@ export class RequestQueue {
         this.#unsent = again;
         this.#watch();
         for (const request of over) {
-            request.failed(request === tooLarge
+            this.#leaving(request).failed(request === tooLarge
                 ? new AdvoCacheError('bad_request', 'The server takes no message of that length.', { maybe: request.mayTakeEffect })
                 : unavailable('The connection broke before the answer.', { maybe: request.mayTakeEffect }));
         }
@@ -123,9 +130,15 @@ export class RequestQueue {
         }
         while (this.#unsent.peek()?.deadline <= at) {
             const request = this.#unsent.shift();
-            request.failed(notInTime(request.mayTakeEffect, this.obstacle()));
+            this.#leaving(request).failed(notInTime(request.mayTakeEffect, this.obstacle()));
         }
         this.#watch();
+    }
+
+    /** Makes the room of a request free that is about to end. */
+    #leaving(request) {
+        this.#bytes -= request.message.length;
+        return request;
     }
 
     #takeSent() {
@@ -139,7 +152,7 @@ export class RequestQueue {
         this.#refused.add(request);
         setTimer(() => {
             if (this.#refused.delete(request))
-                request.answered(reply);
+                this.#leaving(request).answered(reply);
         }, Math.min(SENT_AWAY_MS, request.deadline - now()));
     }
 

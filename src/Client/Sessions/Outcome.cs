@@ -19,6 +19,7 @@ internal sealed class Outcome<T> : IThreadPoolWorkItem
 
     void IThreadPoolWorkItem.Execute()
     {
+        // Without a failure it is the result that was told, which is a T.
         if (_failure is null)
             _source.SetResult(_result!);
         else

@@ -7,7 +7,7 @@ namespace AdvoCache.Client.Sessions;
 /// All requests that wait for their answers, in the order of asking: those sent on the present connection first. Answers come in that
 /// order. Invariant: after a broken connection what goes out again does so in the same order.
 /// </summary>
-internal sealed class RequestQueue(int maxPending, TimeProvider time)
+internal sealed class RequestQueue(int maxPending, long maxPendingBytes, TimeProvider time)
 {
     private readonly Lock _gate = new();
     private readonly LinkedList<PendingRequest> _requests = [];
@@ -15,6 +15,7 @@ internal sealed class RequestQueue(int maxPending, TimeProvider time)
     /// <summary>Unlike a semaphore it wakes the sender behind the other work of the thread pool, so that more requests leave together.</summary>
     private readonly Channel<bool> _unsent = Channel.CreateBounded<bool>(1);
     private LinkedListNode<PendingRequest>? _nextUnsent;
+    private long _bytes;
     private AdvoCacheException? _closed;
 
     internal int Count
@@ -27,7 +28,7 @@ internal sealed class RequestQueue(int maxPending, TimeProvider time)
     }
 
     /// <summary>Puts a request at the end.</summary>
-    /// <exception cref="AdvoCacheException">There are too many, or the client is closed.</exception>
+    /// <exception cref="AdvoCacheException">There are too many or too long ones, or the client is closed.</exception>
     internal void Add(PendingRequest request, TimeSpan timeout)
     {
         lock (_gate)
@@ -36,9 +37,12 @@ internal sealed class RequestQueue(int maxPending, TimeProvider time)
                 throw new AdvoCacheException(_closed.Code, _closed.Message, cause: _closed);
             if (_requests.Count >= maxPending)
                 throw new AdvoCacheException(ErrorCode.RateLimited, $"{maxPending} requests wait for their answers already.");
+            if (_requests.Count > 0 && _bytes + request.Message.Length > maxPendingBytes)
+                throw new AdvoCacheException(ErrorCode.RateLimited, $"The requests that wait for their answers would have more than {maxPendingBytes} bytes.");
             request.Deadline = time.GetTimestamp() + (long)(timeout.TotalSeconds * time.TimestampFrequency);
             request.Begin();
             var node = _requests.AddLast(request);
+            _bytes += request.Message.Length;
             if (_nextUnsent is not null)
                 return;
             _nextUnsent = node;
@@ -70,7 +74,7 @@ internal sealed class RequestQueue(int maxPending, TimeProvider time)
             if (_requests.First is not { Value.IsSent: true } first)
                 return false;
             request = first.Value;
-            _requests.RemoveFirst();
+            Remove(first);
         }
         request.Answered(reply);
         return true;
@@ -88,7 +92,7 @@ internal sealed class RequestQueue(int maxPending, TimeProvider time)
                 if (node.Value.IsGivenUp || !(nothingHappened || node.Value.MayRepeat))
                 {
                     (over ??= []).Add(node.Value);
-                    _requests.Remove(node);
+                    Remove(node);
                 }
                 node.Value.IsSent = false;
                 node.Value.MayHaveHappened |= !nothingHappened;
@@ -111,6 +115,7 @@ internal sealed class RequestQueue(int maxPending, TimeProvider time)
             if (longest is null)
                 return;
             _requests.Remove(longest);
+            _bytes -= longest.Message.Length;
         }
         longest.Failed(new(ErrorCode.BadRequest, "The request is larger than the server takes (8 MiB unless it is set otherwise).", longest.MayHaveHappened));
     }
@@ -138,7 +143,7 @@ internal sealed class RequestQueue(int maxPending, TimeProvider time)
                     {
                         if (_nextUnsent == node)
                             _nextUnsent = next;
-                        _requests.Remove(node);
+                        Remove(node);
                         (unsent ??= []).Add(request);
                     }
                 }
@@ -162,6 +167,12 @@ internal sealed class RequestQueue(int maxPending, TimeProvider time)
         }
         foreach (var request in rest)
             request.Failed(new(why.Code, why.Message, maybe: request.IsSent || request.MayHaveHappened, cause: why));
+    }
+
+    private void Remove(LinkedListNode<PendingRequest> node)
+    {
+        _requests.Remove(node);
+        _bytes -= node.Value.Message.Length;
     }
 
     private void Wake() => _unsent.Writer.TryWrite(true);

@@ -159,7 +159,7 @@ internal sealed class OrderingServer(int clients)
     {
         internal NearCache Cache { get; } = new();
 
-        internal RequestQueue Queue { get; } = new(1_000_000, TimeProvider.System);
+        internal RequestQueue Queue { get; } = new(1_000_000, long.MaxValue, TimeProvider.System);
 
         internal Queue<Message> Inbox { get; } = new();
     }

@@ -11,10 +11,12 @@ namespace AdvoCache.Tests.Client.Sessions;
 
 public class RequestQueueTests
 {
+    private const int MaxBytes = 1000;
+
     private readonly FakeTimeProvider _time = new();
     private readonly RequestQueue _queue;
 
-    public RequestQueueTests() => _queue = new(maxPending: 10, _time);
+    public RequestQueueTests() => _queue = new(maxPending: 10, MaxBytes, _time);
 
     [Fact]
     public void What_was_sent_goes_out_again_in_its_order_before_what_was_not()
@@ -43,6 +45,40 @@ public class RequestQueueTests
 
         Assert.True(once.Failure?.Maybe);
         Assert.Null(_queue.TakeUnsent());
+    }
+
+    [Theory]
+    [InlineData("answered")]
+    [InlineData("in doubt")]
+    [InlineData("too large")]
+    [InlineData("overdue")]
+    public void Requests_have_only_so_many_bytes_together_and_each_end_makes_room(string end)
+    {
+        var timeout = TimeSpan.FromSeconds(30);
+        _queue.Add(new Probe(mayRepeat: false, length: MaxBytes - 1), timeout);
+        if (end != "overdue")
+            _queue.TakeUnsent();
+        _queue.Add(new Probe(mayRepeat: true, length: 1), 2 * timeout);
+        Assert.Equal(ErrorCode.RateLimited, Assert.Throws<AdvoCacheException>(() => _queue.Add(new Probe(mayRepeat: true, length: 1), timeout)).Code);
+
+        _time.Advance(timeout);
+        switch (end)
+        {
+            case "answered": _queue.TryAnswer(ServerMessage.Read("""{"success":true}"""u8)); break;
+            case "in doubt": _queue.Reopen(nothingHappened: false); break;
+            case "too large": _queue.FailTooLarge(); break;
+            default: _queue.GiveUpOverdue(); break;
+        }
+
+        Assert.Throws<AdvoCacheException>(() => _queue.Add(new Probe(mayRepeat: true, length: MaxBytes), timeout));
+        _queue.Add(new Probe(mayRepeat: true, length: MaxBytes - 1), timeout);
+    }
+
+    [Fact]
+    public void A_lone_request_may_be_longer_than_all_together()
+    {
+        _queue.Add(new Probe(mayRepeat: true, length: MaxBytes + 1), TimeSpan.FromSeconds(30));
+        Assert.Equal(1, _queue.Count);
     }
 
     [Fact]

@@ -17,7 +17,7 @@ export class OrderingServer {
     constructor(clients) {
         this.#lines = Array.from({ length: clients }, () => ({
             cache: new NearCache(),
-            queue: new RequestQueue({ maxPending: 1_000_000, timeoutMs: 3_600_000 }),
+            queue: new RequestQueue({ maxPendingRequests: 1_000_000, maxPendingBytes: Infinity, requestTimeoutMs: 3_600_000 }),
             inbox: [],
         }));
     }
