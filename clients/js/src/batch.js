@@ -1,6 +1,6 @@
 /** Stands before each request of a batch, as in RFC 7464. No JSON text has it. */
 const RECORD_SEPARATOR = '\x1e';
-/** The most that one unit of a text takes in UTF-8. To count the bytes would cost more than fuller batches save. */
+/** The most that one unit of a text takes in UTF-8. So the bytes need not be counted. */
 const MAX_BYTES_PER_UNIT = 3;
 
 /**

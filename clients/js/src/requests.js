@@ -110,7 +110,7 @@ function whole(what, number) {
 // Fields that are undefined are left out.
 const write = (action, fields) => JSON.stringify({ action, ...fields });
 
-/** A request about one key. These are the frequent ones, and joining texts is several times as fast as spreading objects. */
+/** A request about one key. These are the frequent ones, and joining texts is faster than spreading objects (docs/adr/0116). */
 const about = (action, key, fields) => `{"action":"${action}","key":${JSON.stringify(key)}${fields}}`;
 
 const field = (name, value) => (value === undefined ? '' : `,"${name}":${JSON.stringify(value)}`);
