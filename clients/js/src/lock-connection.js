@@ -1,7 +1,7 @@
 import { Connection } from './connection.js';
 import { closed, notInTime } from './errors.js';
 import { Fifo } from './fifo.js';
-import { quietOpenRequest } from './requests.js';
+import { lockOpenRequest } from './requests.js';
 import { deferred, setTimer } from './timing.js';
 
 /** A connection for one lock at a time: a waiting lock holds up everything behind it, and a lock lives no longer than its connection. */
@@ -23,7 +23,7 @@ export class LockConnection {
     constructor(url, options, replaces) {
         // Whoever takes the lock hears of it; nobody may have come to that yet.
         this.#opened.promise.catch(() => {});
-        this.#connection = new Connection(url, options, quietOpenRequest(options, replaces), {
+        this.#connection = new Connection(url, options, lockOpenRequest(options, replaces), {
             opened: (at) => this.#opened.resolve(at.session),
             heard: (message) => this.#hear(message),
             ended: ({ error }) => {

@@ -13,8 +13,8 @@ const open = ({ sheet, password, createSheet }, fields) => write('open', { sheet
 export const openRequest = (options, { index, epoch }, replaces) =>
     open(options, { ...(options.localCopy ? { since: index, epoch } : { subscribe: false }), replaces, batches: true });
 
-/** Nothing is heard on the connection but answers. */
-export const quietOpenRequest = (options, replaces) => open(options, { subscribe: false, replaces });
+/** Nothing is heard on a lock's connection but answers. */
+export const lockOpenRequest = (options, replaces) => open(options, { subscribe: false, replaces });
 
 export const getRequest = (key) => about('get', key, ',"with_ttl":true');
 

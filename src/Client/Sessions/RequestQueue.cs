@@ -114,8 +114,7 @@ internal sealed class RequestQueue(int maxPending, long maxPendingBytes, TimePro
             longest = _requests.TakeWhile(static request => request.IsSent).MaxBy(static request => request.Message.Length);
             if (longest is null)
                 return;
-            _requests.Remove(longest);
-            _bytes -= longest.Message.Length;
+            Remove(_requests.Find(longest)!);
         }
         longest.Failed(new(ErrorCode.BadRequest, "The request is larger than the server takes (8 MiB unless it is set otherwise).", longest.MayHaveHappened));
     }
