@@ -403,8 +403,11 @@ internal sealed class ClientConnection
             var received = await receiving;
             if (waits && !TryTurn(from: Turn.Waiting, to: Turn.Serving))
                 await _departed.Task;
-            if (received == Received.Message && BatchBytes > 0)
+            if (received == Received.Message && BatchBytes > 0 && _reader.IsBatch)
+            {
+                _services.Counts.ReceivedBatch();
                 received = _reader.Unpack(BatchBytes);
+            }
             switch (received)
             {
                 case Received.Message when _ending:

@@ -38,7 +38,7 @@ internal sealed class MessageReader(FrameReader frames, MessageLimit asideLimit,
     private ReadOnlyMemory<byte> _restOfBatch;
 
     /// <summary>Of the whole batch that the message is of, or zero.</summary>
-    private int _batchBytes;
+    private int _lengthOfBatch;
     private long _bytesAside;
     private Task<Received>? _ahead;
 
@@ -48,11 +48,13 @@ internal sealed class MessageReader(FrameReader frames, MessageLimit asideLimit,
     /// <summary>The message; valid until the next is asked for, or read ahead.</summary>
     internal ReadOnlyMemory<byte> Message => _current ?? frames.Message;
 
+    internal bool IsBatch => Message.Span is [RecordSeparator, ..];
+
     /// <summary>See <see cref="FrameReader.Arrivals"/>.</summary>
     internal long Arrivals => frames.Arrivals;
 
     /// <summary>Whether the message arrived with little else, unlike those of a bulk load.</summary>
-    internal bool CameWithLittle => Math.Max(frames.ArrivedBytes, _batchBytes) - Message.Length <= LittleElseBytes;
+    internal bool CameWithLittle => Math.Max(frames.ArrivedBytes, _lengthOfBatch) - Message.Length <= LittleElseBytes;
 
     /// <summary>The close code for a client that broke the protocol.</summary>
     internal ushort? Breach => frames.Breach;
@@ -66,7 +68,7 @@ internal sealed class MessageReader(FrameReader frames, MessageLimit asideLimit,
     internal ValueTask<Received> ReceiveAsync()
     {
         if (_restOfBatch.IsEmpty)
-            _batchBytes = 0;
+            _lengthOfBatch = 0;
         if (!_restOfBatch.IsEmpty || _aside.Count > 0)
         {
             _current = _restOfBatch.IsEmpty ? TakeAside() : TakeFromBatch();
@@ -79,15 +81,13 @@ internal sealed class MessageReader(FrameReader frames, MessageLimit asideLimit,
         return new(ahead);
     }
 
-    /// <summary>If the message is a batch, its first request takes its place, and the others are received next.</summary>
+    /// <summary>The first request of a message that <see cref="IsBatch"/> takes its place, and the others are received next.</summary>
     internal Received Unpack(int maxBatchBytes)
     {
         var message = Message;
-        if (message.Span is not [RecordSeparator, ..])
-            return Received.Message;
         if (message.Length > maxBatchBytes)
             return Received.TooLarge;
-        (_restOfBatch, _batchBytes) = (message, message.Length);
+        (_restOfBatch, _lengthOfBatch) = (message, message.Length);
         _current = TakeFromBatch();
         return Received.Message;
     }

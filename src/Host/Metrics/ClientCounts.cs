@@ -11,8 +11,11 @@ internal sealed class ClientCounts
     private readonly long[] _asked = new long[Enum.GetValues<RequestAction>().Length];
     private readonly long[] _refused = new long[Enum.GetValues<ErrorCode>().Length];
 
+    private long _batches;
     private long _tooSlow;
     private long _writerPauses;
+
+    internal long Batches => Volatile.Read(ref _batches);
 
     /// <summary>Clients that were cut off because too much waited for them.</summary>
     internal long TooSlow => Volatile.Read(ref _tooSlow);
@@ -21,6 +24,8 @@ internal sealed class ClientCounts
     internal long WriterPauses => Volatile.Read(ref _writerPauses);
 
     internal void Asked(RequestAction action) => Interlocked.Increment(ref _asked[(int)action]);
+
+    internal void ReceivedBatch() => Interlocked.Increment(ref _batches);
 
     internal void Refused(ErrorCode code) => Interlocked.Increment(ref _refused[(int)code]);
 

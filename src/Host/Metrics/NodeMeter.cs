@@ -44,6 +44,7 @@ internal sealed class NodeMeter : IDisposable
         Gauge("requests.pending", "Requests of this node that wait for the log.", static now => now.Status.Pending);
         _meter.CreateObservableCounter("advocache.requests", services.Counts.ByAction, description: "By action.");
         _meter.CreateObservableCounter("advocache.refusals", services.Counts.ByCode, description: "By error code.");
+        Counter("batches", "Messages that came as a batch of requests.", _ => services.Counts.Batches);
         Counter("hits", "Gets here that found their key.", static now => now.Uses.Hits);
         Counter("misses", "Gets here that found no key.", static now => now.Uses.Misses);
         Gauge("requests_behind_locks", "What requests take that stand behind a waiting lock, beyond 16 KiB for each client.", _ => services.MessagesAside.TakenBytes, "By");

@@ -37,6 +37,28 @@ public sealed class MetricsTests(TunedNode tuned)
     }
 
     [Fact]
+    public async Task A_batch_counts_once_and_each_of_its_requests_too()
+    {
+        const string Get = """{"action":"get","key":"k"}""";
+        var before = await WhenUnused();
+        await using (var client = await TestClient.Connect(tuned.Node))
+        {
+            await client.Ask(new { action = "open", sheet = Fresh.Sheet(), password = Fresh.Password, subscribe = false, batches = true });
+            await client.Send($"\u001e{Get}\u001e{Get}\u001e{Get}");
+            await client.Send(Get);
+            for (var reply = 0; reply < 4; reply++)
+                await client.Reply();
+        }
+
+        var after = await WhenUnused();
+
+        Assert.Equal(1, Grown("advocache_batches_total"));
+        Assert.Equal(4, Grown("advocache_requests_total{action=\"get\"}"));
+
+        double Grown(string name) => after[name] - before.GetValueOrDefault(name);
+    }
+
+    [Fact]
     public async Task Keys_and_their_bytes_are_told()
     {
         await WhenUnused();

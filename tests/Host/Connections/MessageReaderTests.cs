@@ -73,7 +73,8 @@ public sealed class MessageReaderTests
         for (var request = 0; request <= 1000; request++)
         {
             Assert.Equal(Received.Message, await reader.ReceiveAsync());
-            reader.Unpack(MessageReader.MaxBatchBytes);
+            if (reader.IsBatch)
+                reader.Unpack(MessageReader.MaxBatchBytes);
             Assert.Equal((2, request == 1000), (reader.Message.Length, reader.CameWithLittle));
         }
     }

@@ -60,7 +60,8 @@ public sealed class KeepAliveTests
         for (var request = 0; request < 3; request++)
         {
             Assert.Equal(Received.Message, await reader.ReceiveAsync());
-            reader.Unpack(MessageReader.MaxBatchBytes);
+            if (reader.IsBatch)
+                reader.Unpack(MessageReader.MaxBatchBytes);
             Count(KeepAlive.Patience);
         }
         Assert.False(_client.WasCutOff.Task.IsCompleted);
