@@ -10,8 +10,8 @@ namespace AdvoCache.Log;
 internal sealed class RaftSession : IDisposable
 {
     /// <summary>
-    /// Messages with entries that wait for their answers. To a member nearby one goes out a millisecond: mostly one is on its way, and what comes meanwhile goes
-    /// together in the next. One far away is sent each entry at once.
+    /// Messages with entries that wait for their answers. To a member nearby one goes out for each tick of the system's clock, 1 to 10 ms on Linux: mostly one is on its way,
+    /// and what comes meanwhile goes together in the next. One far away is sent each entry at once.
     /// </summary>
     internal const int MaxInFlight = 4;
 

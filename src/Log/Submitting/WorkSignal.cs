@@ -7,7 +7,7 @@ namespace AdvoCache.Log;
 /// raises, which saves waking another: worth it for a lone request, while for many the other thread takes several together. Raised by an
 /// <see cref="EventLoop"/> it has both: it goes on there, behind the round.
 /// </summary>
-/// <param name="holdMs">How long a hold lasts at most, in milliseconds.</param>
+/// <param name="holdMs">How long a hold lasts at most, in milliseconds of a clock that ticks every 1 to 10 on Linux.</param>
 internal sealed class WorkSignal(long holdMs = WorkSignal.UsualHoldMs)
 {
     /// <summary>A round trip to followers nearby takes less, unless something is in its way.</summary>
