@@ -3,7 +3,7 @@ namespace AdvoCache.Log;
 /// <summary>
 /// Tells a thread that waits for a socket whether to look again or to sleep. Under load the next message comes sooner than a processor that has gone to sleep wakes. But
 /// who yields to a thread that computes waits for all of that one's time slice, where a sleeper is woken at once; so after such a loss it sleeps (docs/adr/0054).
-/// So it does after a pause, when a message is likely to stay alone (docs/adr/0062). For one thread.
+/// So it does after a pause, when a message is likely to stay alone (docs/adr/0062), and while messages come too far apart for a spin (docs/adr/0118). For one thread.
 /// </summary>
 /// <param name="time">Measures the waits and the yields.</param>
 /// <param name="yield">Offers the processor to other threads.</param>
@@ -20,7 +20,10 @@ internal sealed class Spinner(TimeProvider time, Action yield)
     /// <summary>The whole process may have stood still.</summary>
     private static readonly TimeSpan LongestRest = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>So long from the beginning of one wait to that of the next is a pause. Work counts too: beside that much of it, a waking is little.</summary>
+    /// <summary>A wait spins only if it begins so soon after the last one began. Work counts too: beside that much of it, a waking is little.</summary>
+    private static readonly TimeSpan Soon = TimeSpan.FromMicroseconds(400);
+
+    /// <summary>So long from the beginning of one wait to that of the next is a pause.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
 
     /// <summary>What comes so soon after a pause is taken to belong to the message that ended it.</summary>
@@ -28,6 +31,7 @@ internal sealed class Spinner(TimeProvider time, Action yield)
 
     private readonly long _start = time.GetTimestamp();
     private TimeSpan _beganAt;
+    private TimeSpan _spinsUntil;
     private TimeSpan _aloneUntil;
     private TimeSpan _restsUntil;
 
@@ -37,7 +41,7 @@ internal sealed class Spinner(TimeProvider time, Action yield)
     }
 
     /// <summary>False: it is time to sleep.</summary>
-    internal bool Spins => Now is var now && now < _beganAt + SpinsFor && now >= _restsUntil && now >= _aloneUntil;
+    internal bool Spins => Now is var now && now < _spinsUntil && now >= _restsUntil && now >= _aloneUntil;
 
     private TimeSpan Now => time.GetElapsedTime(_start);
 
@@ -47,6 +51,7 @@ internal sealed class Spinner(TimeProvider time, Action yield)
         var now = Now;
         if (now - _beganAt > Pause)
             _aloneUntil = now + AloneFor;
+        _spinsUntil = now - _beganAt <= Soon ? now + SpinsFor : now;
         _beganAt = now;
     }
 

@@ -19,18 +19,27 @@ public sealed class SpinnerTests
         for (var wait = 0; wait < 10; wait++)
         {
             Assert.Equal(5, YieldsOfAWait(Short));
-            _time.Advance(TimeSpan.FromMilliseconds(4));
+            _time.Advance(TimeSpan.FromMicroseconds(350));
         }
+    }
+
+    [Fact]
+    public void Waits_that_begin_far_apart_do_not_spin_but_the_first_that_follows_soon_does()
+    {
+        for (var wait = 0; wait < 10; wait++)
+        {
+            _time.Advance(TimeSpan.FromMicroseconds(401));
+            Assert.Equal(0, YieldsOfAWait(Short));
+        }
+        _time.Advance(TimeSpan.FromMicroseconds(400));
+        Assert.Equal(5, YieldsOfAWait(Short));
     }
 
     [Fact]
     public void After_a_pause_it_spins_only_when_messages_keep_coming()
     {
         _time.Advance(TimeSpan.FromMilliseconds(6));
-        Assert.Equal(0, YieldsOfAWait(Short));
-        _time.Advance(TimeSpan.FromMilliseconds(1));
-        Assert.Equal(0, YieldsOfAWait(Short));
-        _time.Advance(TimeSpan.FromMilliseconds(1));
+        NoWaitSpinsFor(ms: 2);
         Assert.Equal(5, YieldsOfAWait(Short));
     }
 
@@ -49,7 +58,8 @@ public sealed class SpinnerTests
     [Fact]
     public void A_yield_to_who_has_little_to_do_is_no_loss()
     {
-        Assert.Equal(1, YieldsOfAWait(TimeSpan.FromMicroseconds(500)));
+        Assert.Equal(1, YieldsOfAWait(TimeSpan.FromMicroseconds(900)));
+        _spinner.Begin();
         Assert.Equal(5, YieldsOfAWait(Short));
     }
 
@@ -59,12 +69,18 @@ public sealed class SpinnerTests
     public void Who_lost_the_processor_by_a_yield_sleeps_at_once_for_a_while(int lostMs, int restMs)
     {
         Assert.Equal(1, YieldsOfAWait(TimeSpan.FromMilliseconds(lostMs)));
-        for (var ms = 0; ms < restMs; ms++)
+        NoWaitSpinsFor(restMs);
+        Assert.Equal(5, YieldsOfAWait(Short));
+    }
+
+    /// <summary>Although they follow each other soon.</summary>
+    private void NoWaitSpinsFor(int ms)
+    {
+        for (var wait = 0; wait < 4 * ms; wait++)
         {
             Assert.Equal(0, YieldsOfAWait(Short));
-            _time.Advance(TimeSpan.FromMilliseconds(1));
+            _time.Advance(TimeSpan.FromMicroseconds(250));
         }
-        Assert.Equal(5, YieldsOfAWait(Short));
     }
 
     private int YieldsOfAWait(TimeSpan eachTakes)
