@@ -21,6 +21,7 @@ internal sealed class EventLoop : IDisposable
     private readonly Lock _gate = new();
     private readonly Epoll _epoll = new();
     private readonly Spinner _spinner = new();
+    private readonly GroupReceive _group = new();
     private readonly Queue<(Action<object> Work, object State)> _later = new();
     private readonly List<Action> _putOff = [];
     private volatile IWatcher?[] _byDescriptor = [];
@@ -118,6 +119,7 @@ internal sealed class EventLoop : IDisposable
     private void Run()
     {
         _current = this;
+        using (_group)
         using (_epoll)
         {
             for (var maySleep = LongestSleep; !_isDisposed;)
@@ -145,6 +147,8 @@ internal sealed class EventLoop : IDisposable
     {
         for (var number = 0; number < events; number++)
         {
+            if (number % GroupReceive.MaxReads == 0)
+                ReceiveTogether(number, Math.Min(events, number + GroupReceive.MaxReads));
             var (descriptor, readiness) = _epoll[number];
             _byDescriptor[descriptor]?.Ready(readiness);
             if (Stopwatch.GetElapsedTime(began) < TurnsEvery)
@@ -153,6 +157,23 @@ internal sealed class EventLoop : IDisposable
             began = Stopwatch.GetTimestamp();
         }
         return GiveTurns(mayBeReady: events == Epoll.MaxEvents);
+    }
+
+    /// <summary>
+    /// Only for streams that this round goes on to tell: a filled read waits for that, and takes its bytes for all there were. Not for sockets that have ended: an error is told
+    /// once, and a group does not pass it on. So a reset that comes just now may be read as the end of the connection.
+    /// </summary>
+    private void ReceiveTogether(int first, int end)
+    {
+        if (end - first < GroupReceive.MinReads)
+            return;
+        for (var number = first; number < end; number++)
+        {
+            var (descriptor, readiness) = _epoll[number];
+            if ((readiness & ~Readiness.Writable) == Readiness.Readable && _byDescriptor[descriptor] is LoopStream stream)
+                _group.Add(stream);
+        }
+        _group.Fill();
     }
 
     private TimeSpan GiveTurns(bool mayBeReady)

@@ -91,6 +91,12 @@ internal sealed class LoopStream : Stream, IWatcher
 
     internal void LetClose() => _handle.DangerousRelease();
 
+    /// <summary>For a <see cref="GroupReceive"/>: the read that waits does nothing, cancelled or not, until <see cref="GiveBackRead"/>. False: none waits.</summary>
+    internal bool TryBorrowRead(out int room) => _reads.TryBorrow(out room);
+
+    /// <summary>What was received for it, if anything, is its result when it goes on.</summary>
+    internal void GiveBackRead(ReadOnlySpan<byte> received) => _reads.GiveBack(received);
+
     /// <summary>See <see cref="EventLoops.Prefer"/>.</summary>
     internal void Prefer() => _loop.Prefer(_descriptor, this);
 
@@ -126,10 +132,30 @@ internal sealed class LoopStream : Stream, IWatcher
         /// <summary>But for the end of the connection or an urgent byte: they are told once, and a read stops before them.</summary>
         internal volatile bool MayStopShort;
 
+        /// <summary>While it was borrowed.</summary>
+        private int _received;
+
+        internal bool TryBorrow(out int room)
+        {
+            var waits = TryBorrow();
+            room = waits ? Bytes.Length : 0;
+            return waits;
+        }
+
+        internal void GiveBack(ReadOnlySpan<byte> received)
+        {
+            received.CopyTo(Bytes.Span);
+            _received = received.Length;
+            GiveBack(mayBeCancelled: received.IsEmpty);
+        }
+
         protected override bool TryFinish(out int result, out bool isExhausted)
         {
-            result = SocketCalls.Receive(socket, Bytes.Span);
-            isExhausted = result > 0 && result < Bytes.Length && !MayStopShort;
+            // The loop goes on in the round that received them; another thread may come behind the signal for later bytes.
+            var isRecent = _received == 0 || EventLoop.IsCurrent;
+            result = _received > 0 ? _received : SocketCalls.Receive(socket, Bytes.Span);
+            _received = 0;
+            isExhausted = result > 0 && result < Bytes.Length && isRecent && !MayStopShort;
             return result != SocketCalls.NotReady;
         }
     }

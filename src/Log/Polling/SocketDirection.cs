@@ -70,6 +70,18 @@ internal abstract class SocketDirection : IValueTaskSource<int>, IValueTaskSourc
         return _outcome.Version;
     }
 
+    /// <summary>For who makes a try of its own at what waits: nobody else does until <see cref="GiveBack"/>. False: nothing waits.</summary>
+    protected bool TryBorrow() => Interlocked.CompareExchange(ref _state, State.NotReady, State.Awaited) == State.Awaited;
+
+    /// <summary>It waits for a signal again; if one has come meanwhile, it goes on on this thread.</summary>
+    /// <param name="mayBeCancelled">False: bytes would be lost by that now.</param>
+    protected void GiveBack(bool mayBeCancelled)
+    {
+        if (!mayBeCancelled)
+            _token = default;
+        GoOn();
+    }
+
     /// <summary>False: the socket is not ready.</summary>
     /// <param name="result">For who awaits it.</param>
     /// <param name="isExhausted">The next would not find the socket ready.</param>

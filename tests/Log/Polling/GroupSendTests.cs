@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using System.Runtime.InteropServices;
 using AdvoCache.Log;
 using AdvoCache.Tests.Log.Raft;
 
@@ -18,7 +17,7 @@ public sealed class GroupSendTests : IDisposable
         _loops.Dispose();
     }
 
-    [GroupSendFact]
+    [AioFact]
     public void Each_socket_gets_its_own_bytes()
     {
         var pairs = Enumerable.Range(0, GroupSend.MaxSends).Select(_ => Open()).ToArray();
@@ -28,7 +27,7 @@ public sealed class GroupSendTests : IDisposable
         Assert.All(pairs, (pair, number) => Assert.Equal(sends[number].Bytes.ToArray(), Received(pair.Far, sends[number].Sent)));
     }
 
-    [GroupSendFact]
+    [AioFact]
     public void What_it_cannot_send_is_left_to_the_caller_and_keeps_nothing_from_the_others()
     {
         var (closed, reset, roomy, healthy) = (Open(), Open(), Open(), Open());
@@ -49,7 +48,7 @@ public sealed class GroupSendTests : IDisposable
         Assert.Equal(0, roomy.Far.Available);
     }
 
-    [GroupSendFact]
+    [AioFact]
     public async Task It_does_not_wait_for_who_does_not_read_and_tells_how_much_was_taken()
     {
         var (near, far) = Open();
@@ -87,13 +86,5 @@ public sealed class GroupSendTests : IDisposable
         var stream = _loops.StreamOf(near);
         _opened.AddRange(stream, far);
         return (stream, far);
-    }
-
-    /// <summary>By the platform, not by whether it works: it would hide that it has ceased to.</summary>
-    [AttributeUsage(AttributeTargets.Method)]
-    private sealed class GroupSendFactAttribute : FactAttribute
-    {
-        public GroupSendFactAttribute()
-            => Skip = RuntimeInformation.ProcessArchitecture == Architecture.X64 && File.Exists("/proc/sys/fs/aio-max-nr") ? null : "This system has no group sends.";
     }
 }
