@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
 
 namespace AdvoCache.Log;
@@ -50,10 +51,10 @@ internal sealed unsafe partial class AioContext : IDisposable
         var count = 0;
         for (var number = 0; number < transfers.Length; number++)
         {
-            var (stream, length) = transfers[number];
+            var transfer = transfers[number];
             var buffer = Marshal.UnsafeAddrOfPinnedArrayElement(_buffers, number * MaxBytesEach);
-            if (length is > 0 and <= MaxBytesEach && stream is not null && stream.TryKeepOpen(out var descriptor))
-                requests[count++] = new() { Number = number, Command = command, Descriptor = descriptor, Buffer = buffer, Length = length };
+            if (transfer.IsEligible && transfer.Stream.TryKeepOpen(out var descriptor))
+                requests[count++] = new() { Number = number, Command = command, Descriptor = descriptor, Buffer = buffer, Length = transfer.Length };
         }
         try
         {
@@ -93,9 +94,13 @@ internal sealed unsafe partial class AioContext : IDisposable
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial long Call(long call, long first, long second, long third = 0, long fourth = 0, long fifth = 0);
 
-    /// <summary>One without a stream or a length, or longer than <see cref="MaxBytesEach"/>, is left out.</summary>
+    /// <summary>One read or write of so many bytes at most.</summary>
     internal record struct Transfer(LoopStream? Stream, int Length)
     {
+        /// <summary>Any other is left out.</summary>
+        [MemberNotNullWhen(true, nameof(Stream))]
+        internal readonly bool IsEligible => Stream is not null && Length is > 0 and <= MaxBytesEach;
+
         /// <summary>How many bytes were read or written.</summary>
         internal int Done { get; set; }
     }

@@ -15,27 +15,27 @@ internal sealed class GroupReceive : IDisposable
     /// <summary>Not before it is needed: a process that has one closes its sockets later when it is killed.</summary>
     private readonly Lazy<AioContext?> _context = new(AioContext.TryCreate, LazyThreadSafetyMode.None);
     private int _count;
-    private int _smallOnes;
+    private int _eligible;
 
     /// <summary>Takes the stream's read into the group, if one waits. <see cref="MaxReads"/> times at most.</summary>
     internal void Add(LoopStream stream)
     {
         if (!stream.TryBorrowRead(out var room))
             return;
-        _reads[_count++] = new(stream, room);
-        _smallOnes += room is > 0 and <= AioContext.MaxBytesEach ? 1 : 0;
+        var read = _reads[_count++] = new(stream, room);
+        _eligible += read.IsEligible ? 1 : 0;
     }
 
     /// <summary>A read that was cancelled or closed meanwhile goes on within this call; one that is filled succeeds even so.</summary>
     internal void Fill()
     {
         var reads = _reads.AsSpan(0, _count);
-        var context = _smallOnes >= MinReads ? _context.Value : null;
+        var context = _eligible >= MinReads ? _context.Value : null;
         context?.Read(reads);
         for (var number = 0; number < reads.Length; number++)
             reads[number].Stream!.GiveBackRead(context is null ? [] : context.Buffer(number)[..reads[number].Done]);
         reads.Clear();
-        _count = _smallOnes = 0;
+        _count = _eligible = 0;
     }
 
     public void Dispose()
