@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.ExceptionServices;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using AdvoCache.Client;
@@ -77,6 +78,35 @@ public sealed class RenewalTests : IDisposable
 
         for (var i = 0; i < Rounds; i++)
             Assert.Equal(version, await VersionAsync());
+    }
+
+    /// <summary>Each new value ends the wait of the one before, and a session is written with every request.</summary>
+    [Fact]
+    public async Task A_value_that_is_overwritten_while_its_use_waits_costs_no_exception()
+    {
+        var isOfThisTest = new AsyncLocal<bool> { Value = true };
+        var thrown = 0;
+        AppDomain.CurrentDomain.FirstChanceException += Count;
+        try
+        {
+            for (var i = 0; i < Rounds; i++)
+            {
+                await _cache.SetAsync("k", Value, Minute);
+                _clock.Advance(TimeSpan.FromSeconds(1));
+                Assert.Equal(Value, await _cache.GetAsync("k"));
+            }
+        }
+        finally
+        {
+            AppDomain.CurrentDomain.FirstChanceException -= Count;
+        }
+        Assert.Equal(0, Volatile.Read(ref thrown));
+
+        void Count(object? sender, FirstChanceExceptionEventArgs raised)
+        {
+            if (isOfThisTest.Value && raised.Exception is OperationCanceledException)
+                Interlocked.Increment(ref thrown);
+        }
     }
 
     [Fact]
