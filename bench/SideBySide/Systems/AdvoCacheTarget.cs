@@ -59,7 +59,7 @@ internal sealed class AdvoCacheTarget(string name, string program, int nodes, Pl
     {
         Placement.Leader => Leader,
         Placement.Follower => Leader + 1 + (number % (Nodes - 1)),
-        _ => number,
+        _ => Leader + number,
     };
 
     private Uri AddressOf(int node) => new($"ws://127.0.0.1:{PortOf(node)}/ws");

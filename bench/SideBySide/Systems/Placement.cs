@@ -5,5 +5,7 @@ internal enum Placement
 {
     Leader,
     Follower,
+
+    /// <summary>All in turn, the leader first: a lone client is there whichever node was elected.</summary>
     Spread,
 }
