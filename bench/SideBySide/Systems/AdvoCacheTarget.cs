@@ -27,7 +27,7 @@ internal sealed class AdvoCacheTarget(string name, string program, int nodes, Pl
         => new(number, new AdvoCacheDialect(SheetOf(run, number)), Loopback(PortOf(node)), load);
 
     internal override Connection FanOutClient(int run, int number, ILoad load)
-        => new(number, new AdvoCacheDialect(FanOutSheet(run)), Loopback(PortOf(Leader + number)), load);
+        => new(number, new AdvoCacheDialect(FanOutSheet(run)), Loopback(PortOf(NodeFor(number, Placement.Spread))), load);
 
     internal override IClientLibrary Library(int run) => new AdvoCacheLibrary(AddressOf(Leader), SheetOf(run, 0));
 
