@@ -21,12 +21,7 @@ public sealed partial class SheetStore
         return _sessions.TryAdd(session.Id, session);
     }
 
-    /// <summary>The sheets from a number on, in the order of their creation. The first few take a walk over all, but no sorting of all.</summary>
+    /// <summary>The sheets from a number on, in the order of their creation. It sorts the numbers of all, but touches only the sheets that are taken.</summary>
     internal IEnumerable<Sheet> SheetsFrom(SheetNumber first)
-    {
-        var left = new PriorityQueue<Sheet, long>(
-            _sheetsByNumber.Values.Where(sheet => sheet.Number.Value >= first.Value).Select(static sheet => (sheet, sheet.Number.Value)));
-        while (left.TryDequeue(out var sheet, out _))
-            yield return sheet;
-    }
+        => _sheetsByNumber.Keys.Select(static number => number.Value).Where(number => number >= first.Value).Order().Select(number => _sheetsByNumber[new(number)]);
 }

@@ -7,9 +7,12 @@ namespace AdvoCache.Core;
 public sealed class StateSlice
 {
     /// <summary>Digests of different forms say nothing about each other. The hundreds count the rules for where a slice ends.</summary>
-    public const int Form = 100 + StateImage.Version;
+    public const int Form = 200 + StateImage.Version;
 
-    /// <summary>What a sheet counts for beside its entries, and each of its sessions, locks and waiters beside its key.</summary>
+    /// <summary>What a sheet counts for beside what is in it. More than the image has of it: the applier stands still for every sheet, and not for its entries (docs/adr/0119).</summary>
+    private const long SheetBytes = 1024;
+
+    /// <summary>What each session, lock and waiter counts for beside its key.</summary>
     private const int BookkeepingBytes = 64;
 
     /// <summary>About what the image has of a slot beside key and value.</summary>
@@ -44,6 +47,6 @@ public sealed class StateSlice
     internal IReadOnlyList<Sheet> Sheets => _sheets;
 
     private static long SizeOf(Sheet sheet)
-        => sheet.Entries.Bytes + (sheet.Entries.SlotCount * SlotBytes) + ((1L + sheet.Collaborators) * BookkeepingBytes)
+        => SheetBytes + sheet.Entries.Bytes + (sheet.Entries.SlotCount * SlotBytes) + ((long)sheet.Collaborators * BookkeepingBytes)
             + sheet.Locks.All.Sum(static held => (1L + (held.Waiters?.Count ?? 0)) * (held.Key.Length + BookkeepingBytes));
 }

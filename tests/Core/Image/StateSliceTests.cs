@@ -19,7 +19,7 @@ public sealed class StateSliceTests
         SheetNumber next = default;
         do
         {
-            var slice = new StateSlice(store, next, maxBytes % 2000);
+            var slice = new StateSlice(store, next, maxBytes % 5000);
             var blocks = Images.Take(slice);
             Assert.Equal(image[0], blocks[0]);
             pieces.AddRange(blocks[1..]);
@@ -33,7 +33,7 @@ public sealed class StateSliceTests
     [Theory]
     [InlineData(long.MinValue, "1, 2, 3")]
     [InlineData(0, "1, 2, 3")]
-    [InlineData(2000, "1, 3")]
+    [InlineData(4000, "1, 3")]
     [InlineData(long.MaxValue, "1")]
     public void A_slice_ends_with_the_sheet_that_fills_it(long maxBytes, string begins)
     {
@@ -49,16 +49,25 @@ public sealed class StateSliceTests
         Assert.Equal(begins, string.Join(", ", began));
     }
 
+    [Fact]
+    public void A_mebibyte_is_no_more_than_a_thousand_sheets_however_empty()
+    {
+        var store = ThreeSheets();
+        for (ulong sheet = 4; sheet <= 3000; sheet++)
+            store.Apply(Order.Open($"s{sheet}"), new(N1, sheet));
+        Assert.InRange(new StateSlice(store, default, 1 << 20).Sheets.Count, 900, 1000);
+    }
+
     /// <summary>A build that cuts elsewhere under the same form would stop healthy nodes beside those of this one: if this fails, the form is to change too.</summary>
     [Fact]
     public void The_form_stands_for_where_a_slice_ends()
     {
-        const int FirstSheetBytes = 1501 + 16 + (3 * 64) + (2 * (4 + 64));
+        const int FirstSheetBytes = 1024 + 1501 + 16 + (2 * 64) + (2 * (4 + 64));
         var store = ThreeSheets();
         store.Apply(Order.Open("s1"), new(N1, 4));
         store.Apply(Order.Lock("door"), new(N1, 1));
         store.Apply(Order.Await("door"), new(N1, 4));
-        Assert.Equal((102, 2, 3), (StateSlice.Form, Compare(store, default, FirstSheetBytes).Next, Compare(store, default, FirstSheetBytes + 1).Next));
+        Assert.Equal((202, 2, 3), (StateSlice.Form, Compare(store, default, FirstSheetBytes).Next, Compare(store, default, FirstSheetBytes + 1).Next));
     }
 
     [Fact]
