@@ -1,6 +1,6 @@
 namespace AdvoCache.Core;
 
-/// <summary>Putting back, and taking out in a fixed order, what a state image holds.</summary>
+/// <summary>Putting back what a state image holds.</summary>
 public sealed partial class SheetStore
 {
     internal bool TryRestoreSheet(Sheet sheet)
@@ -20,8 +20,4 @@ public sealed partial class SheetStore
         session.Sheet.Sessions.AddLast(session.Place);
         return _sessions.TryAdd(session.Id, session);
     }
-
-    /// <summary>The sheets from a number on, in the order of their creation. It sorts the numbers of all, but touches only the sheets that are taken.</summary>
-    internal IEnumerable<Sheet> SheetsFrom(SheetNumber first)
-        => _sheetsByNumber.Keys.Select(static number => number.Value).Where(number => number >= first.Value).Order().Select(number => _sheetsByNumber[new(number)]);
 }

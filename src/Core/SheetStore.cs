@@ -108,13 +108,9 @@ public sealed partial class SheetStore
         return (entries, bytes, free);
     }
 
-    /// <summary>The sheets in the order of their creation.</summary>
-    public Sheet[] SheetsInOrder()
-    {
-        Sheet[] all = [.. _sheetsByNumber.Values];
-        Array.Sort([.. _sheetsByNumber.Keys.Select(static number => number.Value)], all);
-        return all;
-    }
+    /// <summary>The sheets in the order of their creation, from a number on. It sorts the numbers of all, but touches only the sheets that are taken.</summary>
+    public IEnumerable<Sheet> SheetsInOrder(SheetNumber first = default)
+        => _sheetsByNumber.Keys.Select(static number => number.Value).Where(number => number >= first.Value).Order().Select(number => _sheetsByNumber[new(number)]);
 
     /// <summary>Notes the term of the entry about to be applied. False: the entry is void, a deposed leader's late append.</summary>
     public bool EnterTerm(long term)

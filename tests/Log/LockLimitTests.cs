@@ -23,7 +23,7 @@ public sealed class LockLimitTests
     private static int TakeAllThatIsAdmitted(SheetStore store, SessionId by, LockLimit limit)
     {
         store.Apply(new OpenSheet($"{by.Number}".Utf8(), "hash".Utf8(), Sheet.MaxCapacity), by);
-        var sheet = store.SheetsInOrder()[^1];
+        var sheet = store.SheetsInOrder().Last();
         while (limit.Admits(store, sheet.Number, NextName()))
             Assert.True(store.Apply(new LockKey(NextName(), TtlMs: 1000), by).Succeeded);
         Assert.False(limit.AdmitsAll(store.LockBytes));

@@ -24,7 +24,7 @@ public sealed class StateSlice
     {
         Store = store;
         var bytes = 0L;
-        foreach (var sheet in store.SheetsFrom(from))
+        foreach (var sheet in store.SheetsInOrder(from))
         {
             if (_sheets.Count > 0 && bytes >= maxBytes)
             {

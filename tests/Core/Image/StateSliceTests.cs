@@ -50,7 +50,7 @@ public sealed class StateSliceTests
     }
 
     [Fact]
-    public void A_mebibyte_is_no_more_than_a_thousand_sheets_however_empty()
+    public void A_mebibyte_is_about_a_thousand_empty_sheets()
     {
         var store = ThreeSheets();
         for (ulong sheet = 4; sheet <= 3000; sheet++)
