@@ -41,7 +41,7 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
     ];
 
     /// <summary>Works that start what they measure themselves.</summary>
-    private static readonly string[] OwnSystems = ["alone", "fresh", "memory", "growth", "large", "dropped", "follow"];
+    private static readonly string[] OwnSystems = ["alone", "fresh", "memory", "growth", "large", "dropped", "sheets", "follow"];
 
     private readonly Results _results = new();
     private readonly Meter _meter = new(TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(parsed.GetValue(options.Seconds)));
@@ -134,7 +134,9 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
         if (works.Contains("large"))
             await MeasureLargeSheetAsync();
         if (works.Contains("dropped"))
-            await EachBuildAsync(DroppedSheetsWork.MeasureAsync);
+            await EachBuildAsync(Roomy, DroppedSheetsWork.MeasureAsync);
+        if (works.Contains("sheets"))
+            await MeasureManySheetsAsync();
         if (works.Contains("follow"))
             await MeasureFollowingAsync();
     }
@@ -163,12 +165,20 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
 
     private async Task MeasureLargeSheetAsync()
     {
-        await EachBuildAsync(LargeSheetWork.MeasureDigestsAsync);
-        await EachBuildAsync(LargeSheetWork.MeasureRequestsAsync);
+        await EachBuildAsync(Roomy, LargeSheetWork.MeasureDigestsAsync);
+        await EachBuildAsync(Roomy, LargeSheetWork.MeasureRequestsAsync);
     }
 
-    private Task EachBuildAsync(Func<AdvoCacheTarget, Results, Task> measure)
-        => OneAtATimeAsync(Roomy, target => target is AdvoCacheTarget cluster ? measure(cluster, _results) : Task.CompletedTask);
+    private async Task MeasureManySheetsAsync()
+    {
+        await EachBuildAsync(Spread, ManySheetsWork.MeasureAsync);
+        await EachBuildAsync(Spread, ManySheetsWork.MeasureDigestsAsync);
+
+        AdvoCacheTarget Spread(string name, string program) => new(name, program, 3, Placement.Spread, Scratch);
+    }
+
+    private Task EachBuildAsync(Func<string, string, AdvoCacheTarget> cluster, Func<AdvoCacheTarget, Results, Task> measure)
+        => OneAtATimeAsync(cluster, target => target is AdvoCacheTarget build ? measure(build, _results) : Task.CompletedTask);
 
     /// <summary>Three nodes that keep a million entries in a sheet.</summary>
     private AdvoCacheTarget Roomy(string name, string program) => new(name, program, 3, Placement.Leader, Scratch)
