@@ -5,11 +5,15 @@ namespace AdvoCache.Core;
 /// <summary>
 /// What a state was when this was made, to be read by another thread while the state goes on. Keys and values are not copied but lent, their slots
 /// are copied by that thread (<see cref="Complete"/>), and the blocks of the image (<see cref="StateImage"/>) that hold entries are only made when they are read.
-/// So the state stands still only for the rest: sheets, free slots, sessions and locks.
+/// So the state stands still only for the rest: sheets, free slots, sessions, locks, and the entries of small sheets, which are copied at once.
 /// </summary>
 public sealed class StateCopy : IBlockSink, IDisposable
 {
+    /// <summary>A loan is several objects, whatever its size, and those of thousands of sheets bring on collections (docs/adr/0120).</summary>
+    private const long SmallSheetBytes = 1024;
+
     private readonly IBlockStore _blocks;
+    private readonly long _smallSheetBytes;
 
     /// <summary>Each is a block of the image, or entries of which blocks are to be made.</summary>
     private readonly Queue<(int Block, LentEntries? Entries)> _parts = [];
@@ -18,20 +22,22 @@ public sealed class StateCopy : IBlockSink, IDisposable
 
     /// <param name="store">The state, which nobody may change meanwhile.</param>
     /// <param name="blocks">Where the copy lies; disposed of with it.</param>
-    public StateCopy(SheetStore store, IBlockStore blocks)
-        : this(store.Index, blocks, sink => StateImage.Write(store, sink))
+    /// <param name="smallSheetBytes">Sheets with no more <see cref="LruMap.SizeBytes"/> are not lent; 0 or more. The image is the same either way.</param>
+    public StateCopy(SheetStore store, IBlockStore blocks, long smallSheetBytes = SmallSheetBytes)
+        : this(store.Index, blocks, smallSheetBytes, sink => StateImage.Write(store, sink))
     {
     }
 
     /// <summary>The same, of a slice only.</summary>
-    public StateCopy(StateSlice slice, IBlockStore blocks)
-        : this(slice.Store.Index, blocks, sink => StateImage.Write(slice, sink))
+    public StateCopy(StateSlice slice, IBlockStore blocks, long smallSheetBytes = SmallSheetBytes)
+        : this(slice.Store.Index, blocks, smallSheetBytes, sink => StateImage.Write(slice, sink))
     {
     }
 
-    private StateCopy(LogIndex index, IBlockStore blocks, Action<IBlockSink> write)
+    private StateCopy(LogIndex index, IBlockStore blocks, long smallSheetBytes, Action<IBlockSink> write)
     {
         _blocks = blocks;
+        _smallSheetBytes = smallSheetBytes;
         Index = index;
         try
         {
@@ -94,7 +100,9 @@ public sealed class StateCopy : IBlockSink, IDisposable
 
     void IBlockSink.Take(LruMap entries, ArrayBufferWriter<byte> block)
     {
-        if (entries.Count > 0)
+        if (entries.SizeBytes <= _smallSheetBytes)
+            StateImage.WriteEntries(entries, block, this);
+        else
             _parts.Enqueue((0, entries.Lend(Index, _blocks)));
     }
 }

@@ -11,25 +11,29 @@ public sealed class StateCopyTests
 {
     private const int LargeKeys = 6000;
 
+    /// <summary>What counts as a small sheet: drawn ones have few entries.</summary>
+    private const long LendAll = 0;
+    private const long LendSome = 2 * LruMap.BookkeepingBytes;
+
     [Property]
-    public void A_copy_has_the_image_of_the_state_as_it_was(Rolls before, Rolls after)
+    public void A_copy_has_the_image_of_the_state_as_it_was(Rolls before, Rolls after, bool lendsAll)
     {
         var state = StepDraw.PeopledStore();
         before.Play(state);
         var image = Images.Take(state);
-        using var copy = new StateCopy(state, new Blocks());
+        using var copy = new StateCopy(state, new Blocks(), lendsAll ? LendAll : LendSome);
         after.Play(state);
         Assert.Equal(image, Read(copy));
     }
 
     [Property]
-    public void So_has_the_copy_of_a_slice(Rolls before, Rolls after, byte from, ushort maxBytes)
+    public void So_has_the_copy_of_a_slice(Rolls before, Rolls after, byte from, ushort maxBytes, bool lendsAll)
     {
         var state = StepDraw.PeopledStore();
         before.Play(state);
         var slice = new StateSlice(state, new(from % 4), maxBytes);
         var image = Images.Take(slice);
-        using var copy = new StateCopy(slice, new Blocks());
+        using var copy = new StateCopy(slice, new Blocks(), lendsAll ? LendAll : LendSome);
         after.Play(state);
         Assert.Equal(image, Read(copy));
     }
@@ -40,7 +44,7 @@ public sealed class StateCopyTests
         var state = StepDraw.PeopledStore();
         before.Play(state);
         var image = Images.Take(state);
-        using var copy = new StateCopy(state, new Blocks());
+        using var copy = new StateCopy(state, new Blocks(), LendAll);
         copy.Complete(Nothing);
         foreach (var expected in image)
         {
@@ -57,11 +61,11 @@ public sealed class StateCopyTests
         var state = StepDraw.PeopledStore();
         before.Play(state);
         var firstImage = Images.Take(state);
-        using var first = new StateCopy(state, new Blocks());
+        using var first = new StateCopy(state, new Blocks(), LendAll);
         between.Play(state);
-        new StateCopy(state, new Blocks()).Dispose();
+        new StateCopy(state, new Blocks(), LendAll).Dispose();
         var secondImage = Images.Take(state);
-        using var second = new StateCopy(state, new Blocks());
+        using var second = new StateCopy(state, new Blocks(), LendAll);
         before.Play(state);
         Assert.Equal(firstImage, Read(first));
         after.Play(state);
@@ -146,6 +150,19 @@ public sealed class StateCopyTests
                 Read(copy);
             return new(into);
         }
+    }
+
+    [Theory]
+    [InlineData(1024, false)]
+    [InlineData(1025, true)]
+    public void Only_sheets_of_more_than_a_kibibyte_are_lent(int sizeBytes, bool isLent)
+    {
+        var (scene, blocks) = (With(), new Blocks());
+        scene.When(Order.Open("small"), Ann);
+        var value = new string('7', sizeBytes - "k".Length - LruMap.BookkeepingBytes);
+        scene.When(Order.Set("k", value), Ann);
+        using var copy = new StateCopy(scene.Store, blocks);
+        Assert.Equal(isLent, blocks.Bytes.AsSpan().IndexOf(value.Utf8()) < 0);
     }
 
     private static Scene Large()

@@ -209,17 +209,23 @@ public sealed class SnapshotStoreTests : IDisposable
     [Fact]
     public async Task What_is_applied_while_a_snapshot_is_written_is_not_in_it()
     {
-        var state = State(1);
+        var (state, ann) = (State(1), new SessionId(new(99), 1));
+        state.Apply(new JoinNode(ann.Node, "n99".Utf8(), 0), SessionId.None);
+        state.Apply(new OpenSheet("large enough to be lent".Utf8(), "hash".Utf8(), 1), ann);
+        SetValueOf('1');
         var digest = StateDigest.Of(state);
         var snapshots = Open();
         using (snapshots.Gate.EnterScope())
         {
             snapshots.Take(state, 10, 3);
+            SetValueOf('2');
             Scripts.Draw(2, 100, state);
             Assert.True(SpinWait.SpinUntil(() => snapshots.Gate.IsOverdue, Eventually.DefaultTimeout), "The writer did not wait for the applier.");
         }
         await snapshots.Idle;
         Assert.Equal(digest, StateDigest.Of(Open().LoadNewest()!.Store)); // just taken
+
+        void SetValueOf(char digit) => state.Apply(new Set("k".Utf8(), new string(digit, 2000).Utf8(), 60_000), ann);
     }
 
     /// <summary>Others lend keys and values of the same state under the gate; two who did it at once could lose one loan.</summary>
