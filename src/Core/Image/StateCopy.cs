@@ -22,19 +22,19 @@ public sealed class StateCopy : IBlockSink, IDisposable
 
     /// <param name="store">The state, which nobody may change meanwhile.</param>
     /// <param name="blocks">Where the copy lies; disposed of with it.</param>
-    /// <param name="smallSheetBytes">Sheets with no more <see cref="LruMap.SizeBytes"/> are not lent; 0 or more. The image is the same either way.</param>
-    public StateCopy(SheetStore store, IBlockStore blocks, long smallSheetBytes = SmallSheetBytes)
-        : this(store.Index, blocks, smallSheetBytes, sink => StateImage.Write(store, sink))
+    public StateCopy(SheetStore store, IBlockStore blocks)
+        : this(store.Index, blocks, SmallSheetBytes, sink => StateImage.Write(store, sink))
     {
     }
 
     /// <summary>The same, of a slice only.</summary>
-    public StateCopy(StateSlice slice, IBlockStore blocks, long smallSheetBytes = SmallSheetBytes)
-        : this(slice.Store.Index, blocks, smallSheetBytes, sink => StateImage.Write(slice, sink))
+    public StateCopy(StateSlice slice, IBlockStore blocks)
+        : this(slice.Store.Index, blocks, SmallSheetBytes, sink => StateImage.Write(slice, sink))
     {
     }
 
-    private StateCopy(LogIndex index, IBlockStore blocks, long smallSheetBytes, Action<IBlockSink> write)
+    /// <summary>Sheets with no more <see cref="LruMap.SizeBytes"/> than <paramref name="smallSheetBytes"/> are not lent. The image is the same either way.</summary>
+    internal StateCopy(LogIndex index, IBlockStore blocks, long smallSheetBytes, Action<IBlockSink> write)
     {
         _blocks = blocks;
         _smallSheetBytes = smallSheetBytes;

@@ -9,7 +9,7 @@ public sealed class StateSlice
     /// <summary>Digests of different forms say nothing about each other. The hundreds count the rules for where a slice ends.</summary>
     public const int Form = 200 + StateImage.Version;
 
-    /// <summary>What a sheet counts for beside what is in it. More than the image has of it: the applier stands still for every sheet, and not for its entries (docs/adr/0119).</summary>
+    /// <summary>What a sheet counts for beside what is in it. More than the image has of it: the applier stands still for every sheet, but only for the entries of small ones (docs/adr/0119).</summary>
     private const long SheetBytes = 1024;
 
     /// <summary>What each session, lock and waiter counts for beside its key.</summary>

@@ -21,7 +21,7 @@ public sealed class StateCopyTests
         var state = StepDraw.PeopledStore();
         before.Play(state);
         var image = Images.Take(state);
-        using var copy = new StateCopy(state, new Blocks(), lendsAll ? LendAll : LendSome);
+        using var copy = Copy(state, lendsAll ? LendAll : LendSome);
         after.Play(state);
         Assert.Equal(image, Read(copy));
     }
@@ -33,7 +33,7 @@ public sealed class StateCopyTests
         before.Play(state);
         var slice = new StateSlice(state, new(from % 4), maxBytes);
         var image = Images.Take(slice);
-        using var copy = new StateCopy(slice, new Blocks(), lendsAll ? LendAll : LendSome);
+        using var copy = new StateCopy(state.Index, new Blocks(), lendsAll ? LendAll : LendSome, sink => StateImage.Write(slice, sink));
         after.Play(state);
         Assert.Equal(image, Read(copy));
     }
@@ -44,7 +44,7 @@ public sealed class StateCopyTests
         var state = StepDraw.PeopledStore();
         before.Play(state);
         var image = Images.Take(state);
-        using var copy = new StateCopy(state, new Blocks(), LendAll);
+        using var copy = Copy(state, LendAll);
         copy.Complete(Nothing);
         foreach (var expected in image)
         {
@@ -61,11 +61,11 @@ public sealed class StateCopyTests
         var state = StepDraw.PeopledStore();
         before.Play(state);
         var firstImage = Images.Take(state);
-        using var first = new StateCopy(state, new Blocks(), LendAll);
+        using var first = Copy(state, LendAll);
         between.Play(state);
-        new StateCopy(state, new Blocks(), LendAll).Dispose();
+        Copy(state, LendAll).Dispose();
         var secondImage = Images.Take(state);
-        using var second = new StateCopy(state, new Blocks(), LendAll);
+        using var second = Copy(state, LendAll);
         before.Play(state);
         Assert.Equal(firstImage, Read(first));
         after.Play(state);
@@ -184,6 +184,8 @@ public sealed class StateCopyTests
     private static void Nothing()
     {
     }
+
+    private static StateCopy Copy(SheetStore state, long smallSheetBytes) => new(state.Index, new Blocks(), smallSheetBytes, sink => StateImage.Write(state, sink));
 
     private static List<byte[]> Read(StateCopy copy)
     {
