@@ -171,10 +171,8 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
 
     private async Task MeasureManySheetsAsync()
     {
-        await EachBuildAsync(Spread, ManySheetsWork.MeasureAsync);
-        await EachBuildAsync(Spread, ManySheetsWork.MeasureDigestsAsync);
-
-        AdvoCacheTarget Spread(string name, string program) => new(name, program, 3, Placement.Spread, Scratch);
+        foreach (var work in ManySheetsWork.All.Where(work => IsWanted(work.Name)))
+            await EachBuildAsync((name, program) => new(name, program, 3, Placement.Spread, Scratch), work.MeasureAsync);
     }
 
     private Task EachBuildAsync(Func<string, string, AdvoCacheTarget> cluster, Func<AdvoCacheTarget, Results, Task> measure)
@@ -229,15 +227,13 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
         if (recordings is not null)
             Directory.CreateDirectory(recordings);
         var three = new AdvoCacheTarget("advocache 3", Program, 3, Placement.Leader, Scratch) { RecordingDirectory = recordings };
-        List<Target> candidates = [new EchoTarget(Scratch), three, new AdvoCacheView("advocache 3 follower", three, Placement.Follower, Scratch),
-            new AdvoCacheView("advocache 3 spread", three, Placement.Spread, Scratch), new AdvoCacheTarget("advocache 1", Program, 1, Placement.Leader, Scratch)];
+        List<Target> candidates = [new EchoTarget(Scratch), three, three.AtFollowers(), three.Spread(), new AdvoCacheTarget("advocache 1", Program, 1, Placement.Leader, Scratch)];
         if (works.Contains("disk"))
             candidates.Add(new AdvoCacheTarget("advocache 3 disk", Program, 3, Placement.Leader, Scratch) { DataDirectory = parsed.GetRequiredValue(options.Disk) });
         if (Host is { } host)
         {
             var other = new AdvoCacheTarget("advocache 3 other", host, 3, Placement.Leader, Scratch);
-            candidates.AddRange([other, new AdvoCacheView("advocache 3 other follower", other, Placement.Follower, Scratch),
-                new AdvoCacheView("advocache 3 other spread", other, Placement.Spread, Scratch)]);
+            candidates.AddRange([other, other.AtFollowers(), other.Spread()]);
         }
         if (parsed.GetValue(options.Variables) is { Length: > 0 } variables)
         {

@@ -14,7 +14,7 @@ internal sealed class DriverOptions
 
     internal Option<string[]> Only { get; } = new("--only")
     {
-        Description = "Only requests and fan-outs whose name begins with one of these, as in \"set 64x1 100\".",
+        Description = "Only requests, fan-outs and works among many sheets whose name begins with one of these, as in \"set 64x1 100\".",
         AllowMultipleArgumentsPerToken = true,
     };
 

@@ -31,6 +31,10 @@ internal sealed class AdvoCacheTarget(string name, string program, int nodes, Pl
 
     internal override IClientLibrary Library(int run) => new AdvoCacheLibrary(AddressOf(Leader), SheetOf(run, 0));
 
+    internal AdvoCacheView AtFollowers() => new($"{Name} follower", this, Placement.Follower, Scratch);
+
+    internal AdvoCacheView Spread() => new($"{Name} spread", this, Placement.Spread, Scratch);
+
     internal static string SheetOf(int run, int number) => $"bench-{run}-{number}";
 
     internal static string FanOutSheet(int run) => $"bench-{run}";
@@ -43,6 +47,17 @@ internal sealed class AdvoCacheTarget(string name, string program, int nodes, Pl
 
     internal Task<JsonElement> LeaderStatusAsync() => StatusAsync(Leader);
 
+    /// <summary>The log entry of the last comparison in which digests agreed.</summary>
+    internal async Task<long> DigestsAgreedAsync() => (await LeaderStatusAsync()).GetProperty("digestsAgreed").GetInt64();
+
+    /// <summary>When a node wrote to a snapshot last, in ticks; 0: never. By its files, since the first question for metrics would itself hold it up.</summary>
+    internal long SnapshotWrittenAt(int node)
+        => new DirectoryInfo(Path.Combine(DataOf(node), "snapshots")).GetFiles().Select(static file => file.LastWriteTimeUtc.Ticks).DefaultIfEmpty().Max();
+
+    internal Task<long> AllocatedByLeaderAsync() => AllocatedAsync(Leader);
+
+    internal async Task<long> AllocatedByAllAsync() => (await Task.WhenAll(Enumerable.Range(0, Nodes).Select(AllocatedAsync))).Sum();
+
     public override async ValueTask DisposeAsync()
     {
         if (RecordingDirectory is not null)
@@ -54,6 +69,9 @@ internal sealed class AdvoCacheTarget(string name, string program, int nodes, Pl
                 Directory.Delete(DataOf(node), recursive: true);
         }
     }
+
+    /// <summary>In bytes, since it started.</summary>
+    private async Task<long> AllocatedAsync(int node) => (await StatusAsync(node)).GetProperty("process").GetProperty("allocatedBytes").GetInt64();
 
     private int NodeFor(int number, Placement where) => where switch
     {

@@ -17,12 +17,10 @@ internal static class LargeSheetWork
     {
         target.Settings["ADVO_DIGEST_INTERVAL_SECONDS"] = "2";
         await StartFilledAsync(target);
-        var before = await AgreedAsync();
-        await MeasureAsync("whose digests are compared", target, results, static () => Task.CompletedTask);
-        if (await AgreedAsync() == before)
+        var agreed = new Growth(target.DigestsAgreedAsync);
+        await MeasureAsync("whose digests are compared", target, results, static () => Task.CompletedTask, agreed);
+        if (agreed.Amount == 0)
             throw new IOException($"{target.Name}: no digests agreed.");
-
-        async Task<long> AgreedAsync() => (await target.LeaderStatusAsync()).GetProperty("digestsAgreed").GetInt64();
     }
 
     /// <summary>What its clients ask for.</summary>
@@ -61,10 +59,10 @@ internal static class LargeSheetWork
         return number;
     }
 
-    private static async Task MeasureAsync(string what, AdvoCacheTarget target, Results results, Func<Task> ask)
+    private static async Task MeasureAsync(string what, AdvoCacheTarget target, Results results, Func<Task> ask, params Growth[] watched)
     {
         var asking = AskLaterAsync();
-        var sample = QuietTenant.Measure(target, Counting);
+        var sample = QuietTenant.Measure(target, Counting.Watching(watched));
         // Sets that still wait are not counted.
         if (!asking.IsCompleted || sample.Failures > 0)
             throw new IOException($"{target.Name}: sets were refused or held up to the end beside a million entries {what}.");

@@ -3,30 +3,33 @@ using AdvoCache.Bench.Systems;
 
 namespace AdvoCache.Bench.Works;
 
-/// <summary>Ten thousand tenants with five keys each set one a second, and the nodes take snapshots of all their sheets. How long do the slowest sets wait?</summary>
-internal static class ManySheetsWork
+/// <summary>Ten thousand tenants with five keys each set or get one a second, and the nodes take snapshots of all their sheets. How long do the slowest requests wait?</summary>
+/// <param name="Kind">What they ask.</param>
+/// <param name="ComparesDigests">Every second instead of every minute.</param>
+internal sealed record ManySheetsWork(string Kind, bool ComparesDigests = false)
 {
+    internal static readonly ManySheetsWork[] All = [new("set"), new("set", ComparesDigests: true), new("get")];
+
     private const int Sheets = 10_000;
 
-    private static readonly RequestWork Tenants = new("set", Sheets, 1, 100) { Keys = 5 * Sheets, Fills = true };
-
-    /// <summary>Begins when the collections that follow the filling are over. Where most sets are an entry of their own, it is long enough for a snapshot of each node.</summary>
+    /// <summary>Begins when the collections that follow the filling are over. Where most requests are an entry of their own, it is long enough for a snapshot of each node.</summary>
     private static readonly Meter Counting = new(TimeSpan.FromSeconds(8), TimeSpan.FromSeconds(24));
 
-    internal static Task MeasureAsync(AdvoCacheTarget target, Results results) => MeasureAsync("10,000 sheets", target, results);
+    internal string Name => $"{Kind} among 10,000 sheets{(ComparesDigests ? " whose digests are compared" : "")}";
 
-    /// <summary>The same with a comparison every second instead of every minute.</summary>
-    internal static Task MeasureDigestsAsync(AdvoCacheTarget target, Results results)
+    internal async Task MeasureAsync(AdvoCacheTarget target, Results results)
     {
-        target.Settings["ADVO_DIGEST_INTERVAL_SECONDS"] = "1";
-        return MeasureAsync("10,000 sheets whose digests are compared", target, results);
-    }
-
-    private static async Task MeasureAsync(string what, AdvoCacheTarget target, Results results)
-    {
+        if (ComparesDigests)
+            target.Settings["ADVO_DIGEST_INTERVAL_SECONDS"] = "1";
         await target.StartAsync();
-        var sample = Tenants.MeasureSteady(target, Counting, perSecond: Sheets).Unrefused();
-        results.Add($"p99 of a set among {what}", target.Name, sample.P99, "ms");
-        results.Add($"slowest set among {what}", target.Name, sample.Slowest, "ms");
+        var agreed = new Growth(target.DigestsAgreedAsync);
+        Growth[] snapshots = [.. Enumerable.Range(0, target.Nodes).Select(node => new Growth(() => Task.FromResult(target.SnapshotWrittenAt(node))))];
+        var tenants = new RequestWork(Kind, Sheets, 1, 100) { Keys = 5 * Sheets, Fills = true };
+        var sample = tenants.MeasureSteady(target, Counting.Watching([agreed, .. snapshots]), perSecond: Sheets).Unrefused();
+        if (ComparesDigests && agreed.Amount == 0)
+            throw new IOException($"{target.Name}: no digests agreed.");
+        results.Add($"p99 of a {Name}", target.Name, sample.P99, "ms");
+        results.Add($"slowest {Name}", target.Name, sample.Slowest, "ms");
+        results.Add($"took a snapshot meanwhile: {Name}", target.Name, snapshots.Count(static written => written.Amount > 0), "nodes");
     }
 }

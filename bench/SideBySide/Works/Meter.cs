@@ -5,7 +5,7 @@ using AdvoCache.Bench.Systems;
 namespace AdvoCache.Bench.Works;
 
 /// <summary>Runs a load: first without counting, then for a time with.</summary>
-internal sealed class Meter(TimeSpan warmUp, TimeSpan counted)
+internal sealed class Meter(TimeSpan warmUp, TimeSpan counted, params Growth[] watched)
 {
     private static readonly TimeSpan FillLimit = TimeSpan.FromMinutes(5);
     private static int _runs;
@@ -13,11 +13,16 @@ internal sealed class Meter(TimeSpan warmUp, TimeSpan counted)
     /// <summary>How long a load runs altogether.</summary>
     internal TimeSpan Total => warmUp + counted;
 
+    internal TimeSpan Counted => counted;
+
     /// <summary>Another number for each work, so that each has sheets of its own.</summary>
     internal static int NextRun => Interlocked.Increment(ref _runs);
 
     /// <summary>The same, but counting for no less than this.</summary>
-    internal Meter ForAtLeast(TimeSpan least) => counted < least ? new(warmUp, least) : this;
+    internal Meter ForAtLeast(TimeSpan least) => counted < least ? new(warmUp, least, watched) : this;
+
+    /// <summary>The same, and these are noted while it counts.</summary>
+    internal Meter Watching(params Growth[] figures) => new(warmUp, counted, figures);
 
     internal Sample Measure(string work, Target target, LoadRun run, ILoad load, Latencies latencies) => Measure(work, target, latencies, span => run.Run(load, span));
 
@@ -28,12 +33,14 @@ internal sealed class Meter(TimeSpan warmUp, TimeSpan counted)
         using var hiccups = new HiccupMeter();
         runFor(warmUp);
         var (servers, generator, stolen) = (target.ProcessorSeconds, ProcessorTime.OfThisProcess, ProcessorTime.Stolen);
+        Array.ForEach(watched, static figure => figure.Begin());
         latencies.Start();
         runFor(counted);
         latencies.Stop();
         servers = target.ProcessorSeconds - servers;
         generator = ProcessorTime.OfThisProcess - generator;
         stolen = ProcessorTime.Stolen - stolen;
+        Array.ForEach(watched, static figure => figure.End());
         return new(
             work,
             target.Name,
