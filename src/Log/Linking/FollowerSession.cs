@@ -111,26 +111,24 @@ internal sealed class FollowerSession(LinkSocket link, LeaderTerm term, LinkIntr
         }
     }
 
-    private ReadOnlyMemory<byte> Welcome(long lastNumber)
+    private ArrayBufferWriter<byte> Welcome(long lastNumber)
     {
-        var output = new ArrayBufferWriter<byte>();
-        var writer = new ByteWriter(output);
-        writer.Byte((byte)LinkMessage.Welcome);
+        var message = link.Begin(LinkMessage.Welcome);
+        var writer = new ByteWriter(message);
         writer.Signed(term.Term);
         writer.Signed(term.FirstEntry);
         writer.Signed(lastNumber);
-        return output.WrittenMemory;
+        return message;
     }
 
-    private ReadOnlyMemory<byte> ReadConfirmed(ulong request, long entry)
+    private ArrayBufferWriter<byte> ReadConfirmed(ulong request, long entry)
     {
-        var output = new ArrayBufferWriter<byte>(32);
-        var writer = new ByteWriter(output);
-        writer.Byte((byte)LinkMessage.ReadConfirmed);
+        var message = link.Begin(LinkMessage.ReadConfirmed);
+        var writer = new ByteWriter(message);
         writer.Unsigned(request);
         writer.Signed(entry);
         writer.Signed(term.Now?.Milliseconds ?? -1);
         writer.Signed(term.Committed);
-        return output.WrittenMemory;
+        return message;
     }
 }

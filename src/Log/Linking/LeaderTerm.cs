@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AdvoCache.Core;
 
 namespace AdvoCache.Log;
@@ -117,6 +118,7 @@ internal sealed class LeaderTerm(
         return index;
     }
 
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<long> ConfirmReadAsync(bool hasMajority, CancellationToken token)
     {
         // Confirmed reads keep nodes ready, and their clients writing. So they end too when no majority has taken an entry for long.
@@ -126,7 +128,8 @@ internal sealed class LeaderTerm(
             // Raft's answers come in order, so behind the syncs of the entries that are on their way.
             if (!log.IsInMemory && Committed < log.LastEntryIndex)
                 Poll.TryAsk(round);
-            await round.Done.WaitAsync(token);
+            using (round.EndWith(token))
+                await round.Done;
         }
         // This node is one of the majority. It has a later term before it votes in that, and may hear of the end of its leadership later.
         if (log.Promises.Term != Term || Leadership.IsCancellationRequested)

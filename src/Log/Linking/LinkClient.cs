@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Concurrent;
 using System.Net.WebSockets;
+using System.Runtime.CompilerServices;
 using AdvoCache.Core;
 
 namespace AdvoCache.Log;
@@ -18,6 +19,9 @@ internal sealed class LinkClient : IReadRoute, IAsyncDisposable
     private readonly Func<long> _ownTerm;
     private readonly GossipLink _gossip;
     private readonly ConcurrentDictionary<ulong, (TaskCompletionSource<long> Confirmed, long AskedAtMs)> _reads = new();
+
+    /// <summary>Touches on their way into a message, which has their length first. Under its own lock.</summary>
+    private readonly ArrayBufferWriter<byte> _drained = new();
     private readonly CancellationTokenSource _closed = new();
     private ulong _lastRead;
 
@@ -70,6 +74,7 @@ internal sealed class LinkClient : IReadRoute, IAsyncDisposable
         _socket.Dispose();
     }
 
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<long> ConfirmReadAsync(CancellationToken token)
     {
         var request = Interlocked.Increment(ref _lastRead);
@@ -80,7 +85,8 @@ internal sealed class LinkClient : IReadRoute, IAsyncDisposable
             if (_closed.IsCancellationRequested)
                 throw new RouteClosedException();
             await SendTouchedAsync(LinkMessage.ConfirmRead, request, token);
-            return await confirmed.Task.WaitAsync(token);
+            using (token.UnsafeRegister(static (read, token) => ((TaskCompletionSource<long>)read!).TrySetCanceled(token), confirmed))
+                return await confirmed.Task;
         }
         catch (Exception end) when (end is WebSocketException or ObjectDisposedException or InvalidOperationException)
         {
@@ -163,26 +169,26 @@ internal sealed class LinkClient : IReadRoute, IAsyncDisposable
 
     private void TellTerm()
     {
-        var output = new ArrayBufferWriter<byte>(16);
-        var writer = new ByteWriter(output);
-        writer.Byte((byte)LinkMessage.Term);
-        writer.Signed(_ownTerm());
-        _socket.Post(output.WrittenMemory);
+        var message = _socket.Begin(LinkMessage.Term);
+        new ByteWriter(message).Signed(_ownTerm());
+        _socket.Post(message);
     }
 
-    private async Task SendTouchedAsync(LinkMessage kind, ulong request, CancellationToken token)
+    private ValueTask SendTouchedAsync(LinkMessage kind, ulong request, CancellationToken token)
     {
-        var touches = new ArrayBufferWriter<byte>(64);
-        _touched.TryDrain(touches);
-        var message = new ArrayBufferWriter<byte>(touches.WrittenCount + 32);
+        var message = _socket.Begin(kind);
         var writer = new ByteWriter(message);
-        writer.Byte((byte)kind);
         if (kind == LinkMessage.ConfirmRead)
             writer.Unsigned(request);
-        writer.Bytes(touches.WrittenSpan);
+        lock (_drained)
+        {
+            _drained.ResetWrittenCount();
+            _touched.TryDrain(_drained);
+            writer.Bytes(_drained.WrittenSpan);
+        }
         if (kind == LinkMessage.ConfirmRead)
             writer.Signed(_ownTerm());
-        await _socket.SendAsync(message.WrittenMemory, token);
+        return _socket.SendAsync(message, token);
     }
 
     private void ReadWelcome(ReadOnlyMemory<byte> message)
@@ -199,11 +205,10 @@ internal sealed class LinkClient : IReadRoute, IAsyncDisposable
 
     private ValueTask SendKnowsAsync(LogIndex membersSeen, CancellationToken token)
     {
-        var output = new ArrayBufferWriter<byte>(16);
-        var writer = new ByteWriter(output);
-        writer.Byte((byte)LinkMessage.Knows);
+        var message = _socket.Begin(LinkMessage.Knows);
+        var writer = new ByteWriter(message);
         writer.Signed(_clock.Now.Milliseconds);
         writer.Signed(membersSeen.Value);
-        return _socket.SendAsync(output.WrittenMemory, token);
+        return _socket.SendAsync(message, token);
     }
 }

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Net.WebSockets;
 using System.Runtime.CompilerServices;
+using AdvoCache.Core;
 
 namespace AdvoCache.Log;
 
@@ -37,6 +38,7 @@ internal sealed class LinkSocket(WebSocket socket) : IDisposable
 
     private ArrayBufferWriter<byte> _received = new(4096);
     private readonly SemaphoreSlim _sending = new(1);
+    private ArrayBufferWriter<byte>? _spare;
     private Task<ReadOnlyMemory<byte>>? _ahead;
     private long _heardAt = Environment.TickCount64;
 
@@ -102,8 +104,24 @@ internal sealed class LinkSocket(WebSocket socket) : IDisposable
         }
     }
 
-    /// <summary>Sends a message that nobody changes any more, without waiting. If the link is over it is lost, and who receives from the link says why.</summary>
-    internal void Post(ReadOnlyMemory<byte> message) => _ = PostAsync(message);
+    /// <summary>Begins a message, in the buffer of an earlier one if that is free. Any thread may.</summary>
+    internal ArrayBufferWriter<byte> Begin(LinkMessage kind)
+    {
+        var message = Interlocked.Exchange(ref _spare, null) ?? new();
+        message.ResetWrittenCount();
+        new ByteWriter(message).Byte((byte)kind);
+        return message;
+    }
+
+    /// <summary>Sends what <see cref="Begin"/> began, and takes the buffer back.</summary>
+    internal async ValueTask SendAsync(ArrayBufferWriter<byte> message, CancellationToken token)
+    {
+        await SendAsync(message.WrittenMemory, token);
+        Volatile.Write(ref _spare, message);
+    }
+
+    /// <summary>The same without waiting. If the link is over it is lost, and who receives from the link says why.</summary>
+    internal void Post(ArrayBufferWriter<byte> message) => _ = PostAsync(message);
 
     /// <summary>Begins to receive the message that <see cref="ReceiveAsync"/> will answer with next.</summary>
     internal void ReceiveAhead(CancellationToken token) => _ahead = ReceiveNextAsync(MaxMessageBytes, token).AsTask();
@@ -152,7 +170,7 @@ internal sealed class LinkSocket(WebSocket socket) : IDisposable
         }
     }
 
-    private async Task PostAsync(ReadOnlyMemory<byte> message)
+    private async Task PostAsync(ArrayBufferWriter<byte> message)
     {
         try
         {

@@ -11,8 +11,6 @@ internal sealed class TermPoll(long term, Func<string, bool> isMajorityWith)
     /// <summary>A follower that owes so many answers is asked no more.</summary>
     internal const int MaxUnanswered = 4;
 
-    private static readonly byte[] Question = [(byte)LinkMessage.AskTerm];
-
     private readonly Lock _gate = new();
     private readonly Dictionary<LinkSocket, (string Name, Queue<ReadRound> Asked)> _followers = [];
 
@@ -46,7 +44,7 @@ internal sealed class TermPoll(long term, Func<string, bool> isMajorityWith)
                 return false;
             _followers[chosen].Asked.Enqueue(round);
         }
-        chosen.Post(Question);
+        chosen.Post(chosen.Begin(LinkMessage.AskTerm));
         return true;
     }
 

@@ -19,10 +19,11 @@ internal sealed record MemberTable(LogIndex Version, IReadOnlyList<ClusterMember
 
     internal ClusterMember? Find(string name)
     {
-        foreach (var member in Members)
+        // Without an enumerator: a leader asks for every message of a follower.
+        for (var i = 0; i < Members.Count; i++)
         {
-            if (string.Equals(member.Name, name, StringComparison.Ordinal))
-                return member;
+            if (string.Equals(Members[i].Name, name, StringComparison.Ordinal))
+                return Members[i];
         }
         return null;
     }

@@ -10,6 +10,9 @@ internal sealed class ReadRound(int others, int needed)
     /// <summary>Completes when a majority has confirmed it, and fails with a <see cref="RouteClosedException"/> when not enough will.</summary>
     internal Task Done => _done.Task;
 
+    /// <summary>Nobody waits for it any more once the token is cancelled: <see cref="Done"/> is cancelled too.</summary>
+    internal CancellationTokenRegistration EndWith(CancellationToken token) => token.UnsafeRegister(static (done, token) => ((TaskCompletionSource)done!).TrySetCanceled(token), _done);
+
     /// <summary>One has confirmed it. Hold no lock: who waits goes on here.</summary>
     internal void Hear()
     {

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 
 namespace AdvoCache.Log;
@@ -17,6 +18,7 @@ internal sealed class ReadBarrier(ReplicatedStore store, Func<IReadRoute?> route
     private readonly WorkSignal _wanted = new();
     private readonly SemaphoreSlim _slots = new(MaxUnderWay);
     private readonly List<ReadGroup> _underWay = new(MaxUnderWay);
+    private readonly Deadlines _deadlines = new(timeout, time);
     private ReadGroup? _next;
     private ReadGroup? _last;
     private bool _isClosed;
@@ -63,6 +65,8 @@ internal sealed class ReadBarrier(ReplicatedStore store, Func<IReadRoute?> route
                 var confirming = ConfirmAsync(token);
                 if (isNear())
                     await confirming;
+                else
+                    _ = confirming.AsTask();
             }
         }
         finally
@@ -90,7 +94,8 @@ internal sealed class ReadBarrier(ReplicatedStore store, Func<IReadRoute?> route
     }
 
     /// <summary>Confirms the reads that wait now.</summary>
-    private async Task ConfirmAsync(CancellationToken token)
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    private async ValueTask ConfirmAsync(CancellationToken token)
     {
         ReadGroup? batch;
         lock (_gate)
@@ -116,19 +121,19 @@ internal sealed class ReadBarrier(ReplicatedStore store, Func<IReadRoute?> route
         }
     }
 
-    private async Task<bool> TryConfirmAsync(CancellationToken token)
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<bool> TryConfirmAsync(CancellationToken token)
     {
-        using var deadline = new CancellationTokenSource(timeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, token);
-        while (!either.IsCancellationRequested)
+        using var deadline = _deadlines.Begin(token);
+        while (!deadline.Token.IsCancellationRequested)
         {
             try
             {
                 if (route() is { } open)
                 {
-                    var entry = await open.ConfirmReadAsync(either.Token);
+                    var entry = await open.ConfirmReadAsync(deadline.Token);
                     // It may not be committed yet. If the next leader drops it instead, nobody is to wait for it.
-                    await store.WaitForEntryAsync(entry, either.Token).WaitAsync(open.Closed);
+                    await store.WaitForEntryAsync(entry, deadline.Token).WaitAsync(open.Closed);
                     Interlocked.Increment(ref _confirmations);
                     return true;
                 }
@@ -158,6 +163,7 @@ internal interface IReadRoute
     CancellationToken Closed { get; }
 
     /// <summary>The Raft entry that a read has to see, confirmed by a majority after this call began.</summary>
+    /// <param name="token">Not to be kept: afterwards it serves another confirmation.</param>
     ValueTask<long> ConfirmReadAsync(CancellationToken token);
 }
 

@@ -27,7 +27,11 @@ internal sealed class ReadGroup : IValueTaskSource<bool>
     /// <summary>While reads wait in the pool, those that follow come in small groups: so one small group does not say that the load is over.</summary>
     internal static readonly TimeSpan CalmAfter = TimeSpan.FromMilliseconds(250);
 
-    private readonly List<(EventLoop? Loop, short Kind, Action<object?> GoOn, object? State)> _waiting;
+    /// <summary>The emptied list of a group that was answered, for the next that is made.</summary>
+    private static List<Waiter>? _spare;
+
+    /// <summary>Its own only until it is answered. The lock too: groups that have had the same list share it.</summary>
+    private readonly List<Waiter> _waiting;
     private readonly long _beganAt;
 
     /// <summary>When the last large group before it began; null: none did within <see cref="CalmAfter"/>.</summary>
@@ -41,7 +45,7 @@ internal sealed class ReadGroup : IValueTaskSource<bool>
     /// <param name="time">To tell how long ago one was large.</param>
     internal ReadGroup(ReadGroup? last, TimeProvider time)
     {
-        _waiting = new(last?._joined ?? 0);
+        _waiting = Interlocked.Exchange(ref _spare, null) ?? new(last?._joined ?? 0);
         _beganAt = time.GetTimestamp();
         var largeAt = last is { IsLarge: true } ? last._beganAt : last?._lastLargeAt;
         _lastLargeAt = largeAt is { } at && time.GetElapsedTime(at, _beganAt) <= CalmAfter ? at : null;
@@ -75,8 +79,8 @@ internal sealed class ReadGroup : IValueTaskSource<bool>
         var isCrowd = _waiting.Count + ThreadPool.PendingWorkItemCount > MaxInPool;
         foreach (var (loop, kind, goOn, state) in _waiting)
             Wake(loop, kind, goOn, state, isCrowd);
-        // The barrier keeps its last group, which is not to keep connections.
         _waiting.Clear();
+        Volatile.Write(ref _spare, _waiting);
     }
 
     ValueTaskSourceStatus IValueTaskSource<bool>.GetStatus(short token) => _isAnswered ? ValueTaskSourceStatus.Succeeded : ValueTaskSourceStatus.Pending;
@@ -90,7 +94,7 @@ internal sealed class ReadGroup : IValueTaskSource<bool>
         {
             if (!_isAnswered)
             {
-                _waiting.Add((loop, token, continuation, state));
+                _waiting.Add(new(loop, token, continuation, state));
                 return;
             }
         }
@@ -106,4 +110,6 @@ internal sealed class ReadGroup : IValueTaskSource<bool>
         else
             ThreadPool.UnsafeQueueUserWorkItem(goOn, state, preferLocal: false);
     }
+
+    private readonly record struct Waiter(EventLoop? Loop, short Kind, Action<object?> GoOn, object? State);
 }

@@ -46,6 +46,17 @@ public sealed class LinkClientTests : IDisposable
         await EndAsync(leader, follower, gossiping);
     }
 
+    [Fact]
+    public async Task A_read_that_the_leader_leaves_unanswered_ends_with_its_token()
+    {
+        var (leader, follower) = await LinkAsync(new());
+        var reading = follower.ConfirmReadAsync(_end.Token).AsTask();
+
+        Assert.Equal(LinkMessage.ConfirmRead, (LinkMessage)(await leader.ReceiveAsync(_end.Token)).Span[0]);
+
+        await EndAsync(leader, follower, reading.WaitAsync(Patience));
+    }
+
     private async Task<(LinkSocket Leader, LinkClient Follower)> LinkAsync(GossipSet gossip)
     {
         var options = OneOfThree.OptionsOf("n1", _folder.Path);
@@ -68,10 +79,10 @@ public sealed class LinkClientTests : IDisposable
         return output.WrittenMemory;
     }
 
-    private async Task EndAsync(LinkSocket leader, LinkClient follower, Task gossiping)
+    private async Task EndAsync(LinkSocket leader, LinkClient follower, Task cancelled)
     {
         await _end.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => gossiping);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => cancelled);
         await follower.DisposeAsync();
         leader.Dispose();
     }

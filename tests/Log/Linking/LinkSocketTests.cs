@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Net;
 using System.Net.Sockets;
 using System.Net.WebSockets;
@@ -19,5 +20,26 @@ public sealed class LinkSocketTests
         var opening = LinkSocket.OpenAsync(address, new(LinkPurpose.Fetch, "n1", 0, 1), new byte[16], CancellationToken.None);
 
         await Assert.ThrowsAsync<WebSocketException>(() => opening.WaitAsync(Eventually.DefaultTimeout));
+    }
+
+    /// <summary>The first is more than the sockets hold, so it is under way until the other end receives.</summary>
+    [Fact]
+    public async Task A_messages_buffer_serves_another_only_when_it_is_sent()
+    {
+        using var limit = new CancellationTokenSource(Eventually.DefaultTimeout);
+        var ends = await LinkPair.OpenAsync();
+        using LinkSocket sender = ends.Leader, receiver = ends.Follower;
+        var first = sender.Begin(LinkMessage.Touches);
+        first.Write(new byte[32 * 1024 * 1024]);
+        var sending = sender.SendAsync(first, limit.Token);
+
+        Assert.NotSame(first, sender.Begin(LinkMessage.Term));
+        await receiver.ReceiveAsync(limit.Token);
+        await sending;
+
+        var next = sender.Begin(LinkMessage.AskTerm);
+        Assert.Same(first, next);
+        Assert.Equal([(byte)LinkMessage.AskTerm], next.WrittenSpan.ToArray());
+        Assert.NotSame(first, sender.Begin(LinkMessage.Term));
     }
 }

@@ -16,6 +16,15 @@ public sealed class ReadRoundTests
     }
 
     [Fact]
+    public void Nobody_waits_for_it_beyond_their_token()
+    {
+        var round = new ReadRound(others: 2, needed: 1);
+        using var ending = round.EndWith(new(canceled: true));
+        round.Hear();
+        Assert.True(round.Done.IsCanceled);
+    }
+
+    [Fact]
     public async Task It_fails_when_too_many_will_not_answer()
     {
         var round = new ReadRound(others: 2, needed: 1);

@@ -19,6 +19,25 @@ public sealed class ReadGroupTests
         Assert.False(await read);
     }
 
+    /// <summary>The next may have its list by then. Tests beside this one may take it instead, hence the rounds.</summary>
+    [Fact]
+    public async Task A_second_answer_wakes_nobody_of_the_next_group()
+    {
+        for (var round = 0; round < 100; round++)
+        {
+            var first = new ReadGroup(last: null, TimeProvider.System);
+            first.Answer(passed: false);
+            var next = new ReadGroup(first, TimeProvider.System);
+            var read = next.JoinAsync(gets: null).AsTask();
+
+            first.Answer(passed: true);
+            // In the same queue, so behind who was woken too soon.
+            ThreadPool.QueueUserWorkItem(_ => next.Answer(passed: true));
+
+            Assert.True(await read.WaitAsync(Eventually.DefaultTimeout));
+        }
+    }
+
     [Fact]
     public async Task A_read_that_begins_to_wait_just_after_the_answer_goes_on()
     {
