@@ -37,7 +37,7 @@ internal static class GarbageWork
     /// <summary>Each is confirmed by itself.</summary>
     private static void MeasureLoneGets(AdvoCacheTarget cluster, Target asked, Results results, int rounds, Meter meter)
     {
-        var (work, allocated) = (new RequestWork("get", 1, 1, 100), new Growth(cluster.AllocatedByAllAsync));
+        var (work, allocated) = (new RequestWork("get", 1, 1, 100), new Increase(cluster.AllocatedByAllAsync));
         for (var round = 0; round < rounds; round++)
         {
             var gets = work.Measure(asked, meter.Watching(allocated)).Unrefused().PerSecond * meter.Counted.TotalSeconds;

@@ -17,7 +17,7 @@ internal static class LargeSheetWork
     {
         target.Settings["ADVO_DIGEST_INTERVAL_SECONDS"] = "2";
         await StartFilledAsync(target);
-        var agreed = new Growth(target.DigestsAgreedAsync);
+        var agreed = new Increase(target.DigestsAgreedAsync);
         await MeasureAsync("whose digests are compared", target, results, static () => Task.CompletedTask, agreed);
         if (agreed.Amount == 0)
             throw new IOException($"{target.Name}: no digests agreed.");
@@ -59,7 +59,7 @@ internal static class LargeSheetWork
         return number;
     }
 
-    private static async Task MeasureAsync(string what, AdvoCacheTarget target, Results results, Func<Task> ask, params Growth[] watched)
+    private static async Task MeasureAsync(string what, AdvoCacheTarget target, Results results, Func<Task> ask, params Increase[] watched)
     {
         var asking = AskLaterAsync();
         var sample = QuietTenant.Measure(target, Counting.Watching(watched));

@@ -5,7 +5,7 @@ using AdvoCache.Bench.Systems;
 namespace AdvoCache.Bench.Works;
 
 /// <summary>Runs a load: first without counting, then for a time with.</summary>
-internal sealed class Meter(TimeSpan warmUp, TimeSpan counted, params Growth[] watched)
+internal sealed class Meter(TimeSpan warmUp, TimeSpan counted, params Increase[] watched)
 {
     private static readonly TimeSpan FillLimit = TimeSpan.FromMinutes(5);
     private static int _runs;
@@ -22,7 +22,7 @@ internal sealed class Meter(TimeSpan warmUp, TimeSpan counted, params Growth[] w
     internal Meter ForAtLeast(TimeSpan least) => counted < least ? new(warmUp, least, watched) : this;
 
     /// <summary>The same, and these are noted while it counts.</summary>
-    internal Meter Watching(params Growth[] figures) => new(warmUp, counted, figures);
+    internal Meter Watching(params Increase[] figures) => new(warmUp, counted, figures);
 
     internal Sample Measure(string work, Target target, LoadRun run, ILoad load, Latencies latencies) => Measure(work, target, latencies, span => run.Run(load, span));
 

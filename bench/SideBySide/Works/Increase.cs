@@ -1,7 +1,7 @@
 namespace AdvoCache.Bench.Works;
 
 /// <summary>By how much a figure of a system grows in the time that a <see cref="Meter"/> counts.</summary>
-internal sealed class Growth(Func<Task<long>> read)
+internal sealed class Increase(Func<Task<long>> read)
 {
     private Task<long> _before = Task.FromResult(0L);
 
