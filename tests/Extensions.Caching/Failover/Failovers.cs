@@ -45,7 +45,8 @@ public sealed class Failovers : IAsyncLifetime
         return string.Join(", ", gaps.Select(static gap => string.Create(CultureInfo.InvariantCulture, $"{gap:F2} s")));
     }
 
-    public async Task InitializeAsync() => _cluster = await TestCluster.Start(3);
+    /// <summary>With room for all keys: while one process waits for a dead node's lock, the others make thousands, and what is evicted meanwhile is rightly made again.</summary>
+    public async Task InitializeAsync() => _cluster = await TestCluster.Start(3, NodeSettings.With(("ADVO_CACHE_CAPACITY", "10000000")));
 
     public async Task DisposeAsync()
     {
