@@ -12,6 +12,9 @@ namespace AdvoCache.Log;
 /// </summary>
 public sealed partial class CacheNode : IAsyncDisposable
 {
+    /// <summary>Behind <see cref="PassReadBarrierAsync"/> so many gets may go on on an event loop under any load; more only under little.</summary>
+    public const int FewGets = ReadGroup.FewGets;
+
     private static readonly TimeSpan LookAgainAfter = TimeSpan.FromMilliseconds(10);
 
     private readonly NodeOptions _options;
@@ -197,11 +200,11 @@ public sealed partial class CacheNode : IAsyncDisposable
     }
 
     /// <summary>After this, <see cref="Read{TArgument,TResult}"/> sees every change acknowledged before the call; false: not confirmed in time.</summary>
-    /// <param name="gets">What the caller answers then; null: it does something that may take longer.</param>
+    /// <param name="gets">How many the caller answers then; null: it does something that may take longer.</param>
 #if PLANTED_BUGS
-    public ValueTask<bool> PassReadBarrierAsync(WaitingGets? gets = null) => Planted.Has(Planted.WeakReads) ? new(true) : _reads.PassAsync(gets);
+    public ValueTask<bool> PassReadBarrierAsync(int? gets = null) => Planted.Has(Planted.WeakReads) ? new(true) : _reads.PassAsync(gets);
 #else
-    public ValueTask<bool> PassReadBarrierAsync(WaitingGets? gets = null) => _reads.PassAsync(gets);
+    public ValueTask<bool> PassReadBarrierAsync(int? gets = null) => _reads.PassAsync(gets);
 #endif
 
     /// <summary>Ends what is due by this node's clock, on all nodes; returns when this node has applied it (false: not in time).</summary>

@@ -15,10 +15,8 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
     /// <summary>After so many bytes of values the rest of a batch waits for a write: others have their turn, and can use the same blocks (docs/adr/0098, 0101).</summary>
     private const int TurnBytes = 128 * 1024;
 
-    /// <summary>After so many the rest is not for an event loop.</summary>
+    /// <summary>After so many a reader writes its replies itself, or leaves the rest to a thread that may.</summary>
     private const int LittleBytes = 32 * 1024;
-
-    private static bool IsOnPool => Thread.CurrentThread.IsThreadPoolThread;
 
     /// <summary>Completes when the batch may be answered; false: no majority has confirmed it in time.</summary>
     internal ValueTask<bool> ConfirmAsync(ClientConnection connection, ReadBatch batch)
@@ -43,7 +41,6 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
 
         // One moment for the whole batch: what is due by then is ended once, however much comes due meanwhile.
         var now = node.Clock.Now;
-        batch.LastWasLong = false;
         for (var next = 0; next < batch.Count;)
         {
             // A client that asks faster than it reads waits here, not the applier.
@@ -61,7 +58,6 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
             await connection.Outbox.HasRoomAsync();
             var work = new Work(this, connection, batch, next, now);
             (next, var isDue) = node.Read(work, static (store, work) => work.Reads.AnswerFrom(store, work));
-            batch.LastWasLong |= batch.CopiedBytes >= LittleBytes;
             if (!isDue)
                 continue;
             if (!await node.EvictDueAsync())
@@ -73,7 +69,7 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
             now = Moment.Earlier(now, node.Clock.Now);
         }
         // In the writers' line a crowd would hold all its blocks at once.
-        if (batch.CopiedBytes >= LittleBytes && IsOnPool)
+        if (batch.CopiedBytes >= LittleBytes && batch.MayTakeWholeTurn)
             connection.Outbox.FlushHere();
     }
 
@@ -82,7 +78,7 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
         => node.Read((connection, batch, leastValueBytes), static (store, asked) => ValueBytes(store, asked.connection, asked.batch, asked.leastValueBytes))
             + batch.Bytes + (batch.Count * FoundValue.ReplyBytes);
 
-    private static bool IsTurnOver(ReadBatch batch) => batch.CopiedBytes >= LittleBytes && (batch.CopiedBytes >= TurnBytes || !IsOnPool);
+    private static bool IsTurnOver(ReadBatch batch) => batch.CopiedBytes >= LittleBytes && (batch.CopiedBytes >= TurnBytes || !batch.MayTakeWholeTurn);
 
     private static long ValueBytes(SheetStore store, ClientConnection connection, ReadBatch batch, int leastBytes)
     {

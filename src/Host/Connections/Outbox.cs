@@ -247,7 +247,7 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
             FlushUnderLock();
     }
 
-    /// <summary>As <see cref="Flush"/>, but the calling thread writes the first turn, as far as the socket takes it. Not for an event loop.</summary>
+    /// <summary>As <see cref="Flush"/>, but the calling thread writes the first turn, as far as the socket takes it. That is long for an event loop.</summary>
     internal void FlushHere()
     {
         lock (_gate)

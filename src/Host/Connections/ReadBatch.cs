@@ -24,11 +24,8 @@ internal sealed class ReadBatch
 
     internal bool IsFull => _items.Count >= MaxReads || Bytes >= KeptBytes;
 
-    /// <summary>Null: a dump is among them.</summary>
-    internal WaitingGets? Gets => _hasDump ? null : new(_items.Count, LastWasLong);
-
-    /// <summary>Whether the last that was answered had more bytes than an event loop copies. It outlasts <see cref="Clear"/>.</summary>
-    internal bool LastWasLong { get; set; }
+    /// <summary>How many; null: a dump is among them.</summary>
+    internal int? Gets => _hasDump ? null : _items.Count;
 
     /// <summary>Of their keys and ids.</summary>
     internal int Bytes => _texts.WrittenCount;
@@ -41,6 +38,9 @@ internal sealed class ReadBatch
 
     /// <summary>Whether any of them asks for more than this node's own state.</summary>
     internal bool NeedsConfirmation { get; private set; }
+
+    /// <summary>Whether the calling thread may be long in answering it. An event loop has a confirmed pipeline only if the barrier found little load; other reads it has at any (docs/adr/0124).</summary>
+    internal bool MayTakeWholeTurn => (NeedsConfirmation && Count > CacheNode.FewGets) || Thread.CurrentThread.IsThreadPoolThread;
 
     /// <summary>Whether the uses of its keys are noted already.</summary>
     internal bool IsTouched { get; set; }

@@ -29,8 +29,8 @@ internal sealed class ReadBarrier(ReplicatedStore store, Func<IReadRoute?> route
     internal long Confirmations => Volatile.Read(ref _confirmations);
 
     /// <summary>Completes when a read of this node's store is linearizable; false when no majority confirmed it in time.</summary>
-    /// <param name="gets">What the caller answers then; null: it does something that may take longer.</param>
-    internal ValueTask<bool> PassAsync(WaitingGets? gets = null) => JoinAsync(gets, isProbe: false);
+    /// <param name="gets">How many the caller answers then; null: it does something that may take longer.</param>
+    internal ValueTask<bool> PassAsync(int? gets = null) => JoinAsync(gets, isProbe: false);
 
     /// <summary>The same, also while the barrier is closed.</summary>
     internal Task<bool> ProbeAsync() => JoinAsync(gets: null, isProbe: true).AsTask();
@@ -80,7 +80,7 @@ internal sealed class ReadBarrier(ReplicatedStore store, Func<IReadRoute?> route
         }
     }
 
-    private ValueTask<bool> JoinAsync(WaitingGets? gets, bool isProbe)
+    private ValueTask<bool> JoinAsync(int? gets, bool isProbe)
     {
         ValueTask<bool> passed;
         lock (_gate)

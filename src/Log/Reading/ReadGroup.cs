@@ -4,7 +4,7 @@ namespace AdvoCache.Log;
 
 /// <summary>
 /// The reads that share one confirmation. Short ones go on on the event loop that took them, if that also hears the confirmation: waking another thread would cost more than
-/// their answers take. So do pipelines of gets with short replies, while those of all together are few and have been for a while (docs/adr/0115). All others go on in the pool.
+/// their answers take. So do pipelines of gets, while those of all together are few and have been for a while (docs/adr/0115, 0124). All others go on in the pool.
 /// Invariant: nobody joins once it may be answered, and the first answer stands.
 /// </summary>
 internal sealed class ReadGroup : IValueTaskSource<bool>
@@ -54,15 +54,15 @@ internal sealed class ReadGroup : IValueTaskSource<bool>
     private bool IsLarge => _gets > MaxGetsWithPipelines;
 
     /// <summary>Under the barrier's gate. Who awaits it gets no synchronization context back.</summary>
-    internal ValueTask<bool> JoinAsync(WaitingGets? gets)
+    internal ValueTask<bool> JoinAsync(int? gets)
     {
-        var (kind, count) = gets switch
+        var kind = gets switch
         {
-            { Count: <= FewGets } few => (ShortRead, few.Count),
-            { LastWereLong: false } many => (Pipeline, many.Count),
-            _ => (LongRead, 0),
+            null => LongRead,
+            <= FewGets => ShortRead,
+            _ => Pipeline,
         };
-        _gets += count;
+        _gets += gets ?? 0;
         return new(this, ++_joined > MaxOnLoops ? LongRead : kind);
     }
 

@@ -21,18 +21,31 @@ public sealed class ReadBatchTests
         Assert.Equal(reads, batch.Count);
     }
 
-    [Theory]
-    [InlineData(3, false)]
-    [InlineData(5, true)]
-    public void It_tells_of_its_gets_and_of_the_last_replies_unless_it_has_a_dump(int gets, bool lastWasLong)
+    [Fact]
+    public void It_tells_how_many_gets_it_has_unless_it_has_a_dump()
     {
-        var batch = new ReadBatch { LastWasLong = lastWasLong };
-        batch.Clear();
-        for (var get = 0; get < gets; get++)
-            batch.Add(RequestAction.Get, new());
-        Assert.Equal(new WaitingGets(gets, lastWasLong), batch.Gets);
+        var batch = new ReadBatch();
+        batch.Add(RequestAction.Get, new());
+        batch.Add(RequestAction.Get, new());
+        Assert.Equal(2, batch.Gets);
 
         batch.Add(RequestAction.Dump, new());
         Assert.Null(batch.Gets);
+    }
+
+    [Theory]
+    [InlineData("linearizable", CacheNode.FewGets + 1, TaskCreationOptions.LongRunning, true)]
+    [InlineData("linearizable", CacheNode.FewGets, TaskCreationOptions.LongRunning, false)]
+    [InlineData("stale", CacheNode.FewGets + 1, TaskCreationOptions.LongRunning, false)]
+    [InlineData("stale", 1, TaskCreationOptions.None, true)]
+    public async Task Outside_of_the_pool_only_a_confirmed_pipeline_takes_a_whole_turn(string consistency, int gets, TaskCreationOptions thread, bool mayTakeIt)
+    {
+        var request = new Request();
+        request.Parse(Encoding.UTF8.GetBytes($$"""{"action":"get","key":"k","consistency":"{{consistency}}"}"""));
+        var batch = new ReadBatch();
+        while (batch.Count < gets)
+            batch.Add(RequestAction.Get, request);
+
+        Assert.Equal(mayTakeIt, await Task.Factory.StartNew(() => batch.MayTakeWholeTurn, CancellationToken.None, thread, TaskScheduler.Default));
     }
 }

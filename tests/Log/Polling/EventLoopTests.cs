@@ -227,9 +227,8 @@ public sealed class EventLoopTests : IDisposable
     [LinuxFact]
     public async Task All_short_reads_go_on_on_the_loop_that_hears_their_confirmation_and_no_long_one()
     {
-        WaitingGets?[] reads = [null, new(ReadGroup.FewGets), new(ReadGroup.FewGets, LastWereLong: true), new(Pipeline, LastWereLong: true), new(1)];
-        var onLoop = await GoOnOnLoopAsync(new(last: null, TimeProvider.System), reads);
-        Assert.Equal([false, true, true, false, true], onLoop);
+        var onLoop = await GoOnOnLoopAsync(new(last: null, TimeProvider.System), [null, ReadGroup.FewGets, 1]);
+        Assert.Equal([false, true, true], onLoop);
     }
 
     [LinuxFact]
@@ -237,7 +236,7 @@ public sealed class EventLoopTests : IDisposable
     {
         foreach (var beyond in (int[])[0, 1])
         {
-            WaitingGets?[] reads = [new(Pipeline), new(ReadGroup.FewGets), new(ReadGroup.MaxGetsWithPipelines - Pipeline - ReadGroup.FewGets + beyond)];
+            int?[] reads = [Pipeline, ReadGroup.FewGets, ReadGroup.MaxGetsWithPipelines - Pipeline - ReadGroup.FewGets + beyond];
             var onLoop = await GoOnOnLoopAsync(new(last: null, TimeProvider.System), reads);
             Assert.Equal([beyond == 0, true, beyond == 0], onLoop);
         }
@@ -248,18 +247,18 @@ public sealed class EventLoopTests : IDisposable
     {
         var time = new FakeTimeProvider();
         var group = new ReadGroup(last: null, time);
-        await GoOnOnLoopAsync(group, [new(ReadGroup.MaxGetsWithPipelines + 1)]);
+        await GoOnOnLoopAsync(group, [ReadGroup.MaxGetsWithPipelines + 1]);
         foreach (var (pause, isCalm) in ((TimeSpan, bool)[])[(TimeSpan.Zero, false), (ReadGroup.CalmAfter, false), (TimeSpan.FromTicks(1), true)])
         {
             time.Advance(pause);
             group = new(group, time);
-            var onLoop = await GoOnOnLoopAsync(group, [new(Pipeline), new(1)]);
+            var onLoop = await GoOnOnLoopAsync(group, [Pipeline, 1]);
             Assert.Equal([isCalm, true], onLoop);
         }
     }
 
     /// <summary>Which of these reads go on on the loop, when they join a group there and it is confirmed there.</summary>
-    private async Task<bool[]> GoOnOnLoopAsync(ReadGroup group, WaitingGets?[] reads)
+    private async Task<bool[]> GoOnOnLoopAsync(ReadGroup group, int?[] reads)
     {
         Task<bool>[] waiting = [];
         await ServeAsync(() => waiting = [.. reads.Select(gets => GoesOnOnLoopAsync(group.JoinAsync(gets)))]);
