@@ -6,7 +6,8 @@ namespace AdvoCache.Log;
 /// </summary>
 internal sealed class RecentRecords(int blockBytes)
 {
-    internal const int BlockBytes = 256 * 1024;
+    /// <summary>For two full entries, which end a value or two behind <see cref="Proposer.MaxEntryBytes"/>.</summary>
+    internal const int BlockBytes = 320 * 1024;
     private const int MinBlocks = 4;
 
     /// <summary>More are not kept for a slow reader: it has what it reads in its hands.</summary>

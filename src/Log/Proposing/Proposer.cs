@@ -18,8 +18,9 @@ internal sealed class Proposer(
     /// <summary>Entries on their way at once. Nearby there is mostly one; what waits beyond these is still known not to have happened when its time is over.</summary>
     internal const int MaxEntriesInFlight = 4;
     internal const int MaxCommandsPerEntry = 512;
-    internal const int MaxEntryBytes = 64 * 1024;
-    private const int FirstBytes = MaxEntryBytes + 4096;
+
+    /// <summary>An entry takes no more parcels when it has so much, or half as much in many commands: long values take less time for each byte (docs/adr/0123).</summary>
+    internal const int MaxEntryBytes = 2 * Parcel.MaxBytes;
 
     /// <summary>The followers' bytes for each of this node's while both wait: there are two of them.</summary>
     private const int FollowersWeight = 2;
@@ -59,7 +60,7 @@ internal sealed class Proposer(
 
     internal async Task RunAsync(CancellationToken token)
     {
-        var entry = new ArrayBufferWriter<byte>(FirstBytes);
+        var entry = new ArrayBufferWriter<byte>(Parcel.KeptBytes);
         log.Applied += Applied;
         try
         {
@@ -73,7 +74,7 @@ internal sealed class Proposer(
                     submissions.Work.Raise(); // there may be more
                 var index = await AppendAsync(entry, token);
                 if (entry.Capacity > Parcel.KeptBytes)
-                    entry = new(FirstBytes);
+                    entry = new(Parcel.KeptBytes);
                 else
                     entry.ResetWrittenCount();
                 if (!isFull)
@@ -150,11 +151,11 @@ internal sealed class Proposer(
         if (touched.TryDrain(_touches))
             AddCommand(entry, new Touch(_touches.WrittenMemory));
         var commands = 0;
-        while (commands < MaxCommandsPerEntry && entry.WrittenCount < MaxEntryBytes && TryAddNext(entry, ref commands, ref isForOthers))
+        while (!IsFull(entry, commands) && TryAddNext(entry, ref commands, ref isForOthers))
         {
             // Until it is full, or nothing waits.
         }
-        isFull = commands >= MaxCommandsPerEntry || entry.WrittenCount >= MaxEntryBytes;
+        isFull = IsFull(entry, commands);
         if (commands == 0 && _touches.WrittenCount == 0)
         {
             entry.ResetWrittenCount();
@@ -164,6 +165,9 @@ internal sealed class Proposer(
             AddCommand(entry, memory.Order);
         return true;
     }
+
+    private static bool IsFull(ArrayBufferWriter<byte> entry, int commands)
+        => commands >= MaxCommandsPerEntry || entry.WrittenCount >= (commands < MaxCommandsPerEntry / 2 ? MaxEntryBytes : MaxEntryBytes / 2);
 
     /// <summary>
     /// Adds the next parcel. This node's and those of the others come in turn, also from entry to entry: either can fill one entry after the other, and the clients of the

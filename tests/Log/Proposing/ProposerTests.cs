@@ -71,6 +71,20 @@ public sealed class ProposerTests
         Assert.InRange(theirTurn.Length, 2 * Parcel.MaxBytes, (2 * Parcel.MaxBytes) + 2048);
     }
 
+    [Theory]
+    [InlineData(100, 1)]
+    [InlineData(200, 1)]
+    [InlineData(300, 2)]
+    [InlineData(4096, 2)]
+    public async Task An_entry_has_one_full_parcel_of_short_values_or_two_of_long_ones(int valueBytes, int parcels)
+    {
+        var sets = 3 * Proposer.MaxEntriesInFlight * Parcel.MaxBytes / valueBytes;
+
+        var entries = await FirstEntries([.. Enumerable.Repeat((true, new byte[valueBytes]), sets)]);
+
+        Assert.Equal(parcels, Math.Round((double)entries.Length / Proposer.MaxEntriesInFlight / Parcel.MaxBytes));
+    }
+
     /// <summary>What enters the log of sets that all wait, while nothing is committed. Each of the others' is a parcel.</summary>
     private static async Task<ReadOnlyMemory<byte>> FirstEntries((bool IsOwn, byte[] Value)[] sets)
     {
