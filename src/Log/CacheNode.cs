@@ -79,10 +79,10 @@ public sealed partial class CacheNode : IAsyncDisposable
         _submissions = new(time, options.RequestTimeout);
         _volume = new(options.DataDirectory, time, _logger);
         var retention = new LogRetention(name => Leading is { } led ? _raft?.Replication.Matched(name, led.Term) : null, RoomBytes, _logger);
-        _snapshots = new(Path.Combine(options.DataDirectory, SnapshotStore.Folder), options.SnapshotLogBytes, _logger)
+        var distance = new SnapshotDistance(options.SnapshotLogBytes) { RoomBytes = RoomBytes };
+        _snapshots = new(Path.Combine(options.DataDirectory, SnapshotStore.Folder), distance, _logger)
         {
             FirstAfter = _members.Table.PartUpTo(options.Name),
-            RoomBytes = RoomBytes,
             Retention = retention,
         };
         _hasher = new(options.Name, _snapshots.Gate, report => SubmitAsync(report, SessionId.None), time, _logger, _stopping.Token);

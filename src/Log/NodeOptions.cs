@@ -38,7 +38,7 @@ public sealed record NodeOptions
     /// <summary>How many bytes the entries of all sheets may take (<see cref="SheetStore.SizeBytes"/>) before this node, as the leader, has the least recently used evicted.</summary>
     public long MaxDataBytes { get; init; } = long.MaxValue;
 
-    /// <summary>How much log is written between two snapshots, in bytes.</summary>
+    /// <summary>How much log is written between two snapshots of a small state, in bytes.</summary>
     public long SnapshotLogBytes { get; init; } = 64L * 1024 * 1024;
 
     /// <summary>How many changes of each sheet are remembered for clients that come back; 0 for none.</summary>

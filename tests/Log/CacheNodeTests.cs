@@ -203,7 +203,7 @@ public sealed class CacheNodeTests : IDisposable
             stopped = await one.Node.DigestAsync();
         }
         Assert.Equal(stopped, await StoredDigest());
-        var snapshots = new SnapshotStore(_folder.Child("snapshots"), long.MaxValue, Quiet.Logger);
+        var snapshots = new SnapshotStore(_folder.Child("snapshots"), new(long.MaxValue), Quiet.Logger);
         var store = new ReplicatedStore(new(TimeProvider.System, TimeSpan.Zero), snapshots, new(TimeProvider.System), Quiet.Logger);
         store.Restore();
         Assert.True(store.AppliedEntry > 0);

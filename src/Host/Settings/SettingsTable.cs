@@ -63,7 +63,8 @@ public static class SettingsTable
             "The shortest silence of the leader after which a node stands for election; the longest is twice that. The same on all nodes: one with a shorter one than the others unseats leaders.",
             (s, v) => s with { ElectionTimeout = TimeSpan.FromMilliseconds(v) }),
         Whole("ADVO_SNAPSHOT_LOG_BYTES", 64L << 20, 1L << 20, 16L << 30,
-            "How many bytes of log come between two snapshots.", (s, v) => s with { SnapshotLogBytes = v }),
+            "How many bytes of log come between two snapshots of a small state. One of over a quarter of this gets up to four times as many where there is room, and at least its own size.",
+            (s, v) => s with { SnapshotLogBytes = v }),
 
         Whole("ADVO_HISTORY_CHANGES", 100_000, 0, 10_000_000,
             "How many changes of each sheet a node remembers for clients that reconnect with since. 0: none, they get the whole sheet.",

@@ -11,7 +11,7 @@ internal static class StoredState
     internal static async Task<SheetStore> ReadAsync(string dataDirectory)
     {
         var (time, logger) = (TimeProvider.System, NullLogger.Instance);
-        var snapshots = new SnapshotStore(Path.Combine(dataDirectory, SnapshotStore.Folder), long.MaxValue, logger) { FirstAfter = double.PositiveInfinity }; // takes none
+        var snapshots = new SnapshotStore(Path.Combine(dataDirectory, SnapshotStore.Folder), new(long.MaxValue), logger) { FirstAfter = double.PositiveInfinity }; // takes none
         var store = new ReplicatedStore(new(time, TimeSpan.Zero), snapshots, new(time), logger);
         store.Restore();
         await using var log = new DurableLog(Path.Combine(dataDirectory, DurableLog.Folder), store, new(dataDirectory, time, logger), static _ => { });

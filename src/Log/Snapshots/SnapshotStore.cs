@@ -16,14 +16,8 @@ internal sealed class SnapshotStore
     private const string Suffix = ".snapshot";
     private const string PartSuffix = ".part";
 
-    /// <summary>The log keeps in memory where each entry lies, so their number is bounded too.</summary>
-    internal const long EntriesBetween = 200_000;
-
-    /// <summary>A large state has an entry between two snapshots for so many of its bytes, or small writes would have it written over and over.</summary>
-    internal const int StateBytesPerEntry = 320;
-
     /// <summary>
-    /// So many entries the log keeps behind a snapshot, or a quarter of the bytes between two: a follower that is a little behind when one is
+    /// So many entries the log keeps behind a snapshot, or a quarter of the least bytes between two: a follower that is a little behind when one is
     /// taken goes on from the log, and only one that is far behind has to fetch the whole state.
     /// </summary>
     internal const long MaxEntriesBehind = 10_000;
@@ -34,7 +28,7 @@ internal sealed class SnapshotStore
     private const int SmallBytes = 4 * 1024;
 
     private readonly string _directory;
-    private readonly long _logBytesBetween;
+    private readonly SnapshotDistance _distance;
     private readonly ILogger _logger;
 
     /// <summary>Held to change which snapshot is shown or held back: an older one must not take a newer one's place.</summary>
@@ -49,10 +43,10 @@ internal sealed class SnapshotStore
     private long _entriesSince;
     private double _nextAfter = 1;
 
-    internal SnapshotStore(string directory, long logBytesBetween, ILogger logger)
+    internal SnapshotStore(string directory, SnapshotDistance distance, ILogger logger)
     {
         _directory = directory;
-        _logBytesBetween = logBytesBetween;
+        _distance = distance;
         _logger = logger;
         Directory.CreateDirectory(directory);
         foreach (var part in Directory.EnumerateFiles(directory, "*" + PartSuffix))
@@ -74,9 +68,6 @@ internal sealed class SnapshotStore
     /// its snapshots when the others do not, and a majority has its processors for the clients.
     /// </summary>
     internal double FirstAfter { init => _nextAfter = value; }
-
-    /// <summary>What the directory may take beyond what it has.</summary>
-    internal Func<long> RoomBytes { get; init; } = static () => long.MaxValue;
 
     /// <summary>Holds a snapshot back for longer while a node catches up.</summary>
     internal LogRetention? Retention { get; init; }
@@ -269,7 +260,7 @@ internal sealed class SnapshotStore
         void GiveWay()
         {
             // From then on the log takes more room for as long as this lasts.
-            if (Volatile.Read(ref _bytesSince) < _logBytesBetween / BehindPart)
+            if (Volatile.Read(ref _bytesSince) < _distance.LeastBytes / BehindPart)
                 courtesy.GiveWay();
         }
     }
@@ -288,20 +279,11 @@ internal sealed class SnapshotStore
     }
 
     /// <summary>Whether so much log is enough for another snapshot, and the last one has been shown.</summary>
-    private bool IsDue(long bytes, long entries) => Distances(bytes, entries, _latest) >= _nextAfter && _writing.IsCompleted && _heldBack is null;
+    private bool IsDue(long bytes, long entries) => _distance.Of(bytes, entries, _latest?.FileBytes ?? 0) >= _nextAfter && _writing.IsCompleted && _heldBack is null;
 
     private bool IsLogNeededBefore(SnapshotFile heldBack)
-        => (_entriesSince < MaxEntriesBehind && _bytesSince < _logBytesBetween / BehindPart)
-            || Retention?.Keeps(heldBack.Index, _bytesSince, Distances(_bytesSince, _entriesSince, heldBack)) is true;
-
-    /// <summary>So much log behind a snapshot, in usual distances to the next.</summary>
-    private double Distances(double bytes, double entries, SnapshotFile? behind)
-    {
-        var stateBytes = behind?.FileBytes ?? 0;
-        // A longer log must not take the room of the next snapshot.
-        var entriesBetween = RoomBytes() >= 2 * stateBytes ? Math.Max(EntriesBetween, stateBytes / StateBytesPerEntry) : EntriesBetween;
-        return Math.Max(bytes / Math.Max(_logBytesBetween, stateBytes), entries / entriesBetween);
-    }
+        => (_entriesSince < MaxEntriesBehind && _bytesSince < _distance.LeastBytes / BehindPart)
+            || Retention?.Keeps(heldBack.Index, _bytesSince, _distance.Of(_bytesSince, _entriesSince, heldBack.FileBytes)) is true;
 
     private SnapshotFile Keep(string part, long entry, long term, long length)
     {

@@ -348,7 +348,7 @@ public sealed class DurableLogTests : IDisposable
     [Fact]
     public async Task Older_snapshots_go_when_the_leaders_is_installed()
     {
-        var own = new SnapshotStore(_folder.Child("own"), long.MaxValue, Quiet.Logger);
+        var own = new SnapshotStore(_folder.Child("own"), new(long.MaxValue), Quiet.Logger);
         await using var log = await Open("log", snapshots: own);
         own.Take(new(), entry: 10, term: 1);
         await Receive(own, new(), entry: 20);
@@ -362,7 +362,7 @@ public sealed class DurableLogTests : IDisposable
     public async Task Nothing_is_applied_to_a_snapshot_that_was_installed_by_half()
     {
         var failed = new TaskCompletionSource<Exception>();
-        var own = new SnapshotStore(_folder.Child("own"), long.MaxValue, Quiet.Logger);
+        var own = new SnapshotStore(_folder.Child("own"), new(long.MaxValue), Quiet.Logger);
         await using var log = await Open("log", failed.SetResult, snapshots: own);
         await Append(log, first: 1, count: 3);
         Assert.True(log.TryCommitInTerm(term: 1, index: 3));
@@ -448,7 +448,7 @@ public sealed class DurableLogTests : IDisposable
 
     private DurableLog Uninitialized(string name, Action<Exception>? failed, Action<SafeFileHandle>? sync = null, SnapshotStore? snapshots = null)
     {
-        snapshots ??= new(_folder.Child($"{name} snapshots"), long.MaxValue, Quiet.Logger);
+        snapshots ??= new(_folder.Child($"{name} snapshots"), new(long.MaxValue), Quiet.Logger);
         var submissions = new SubmissionQueue(TimeProvider.System, TimeSpan.FromSeconds(5));
         var store = new ReplicatedStore(submissions, snapshots, new(TimeProvider.System), Quiet.Logger) { MembersSet = (_, _) => _saveMembers() };
         return new(_folder.Child(name), store, new(() => _free, static () => true, _time, Quiet.Logger), failed ?? (static failure => Assert.Fail(failure.Message)), sync);
@@ -456,7 +456,7 @@ public sealed class DurableLogTests : IDisposable
 
     private async Task Receive(SnapshotStore own, SheetStore state, long entry)
     {
-        var leaders = new SnapshotStore(_folder.Child("leader"), long.MaxValue, Quiet.Logger);
+        var leaders = new SnapshotStore(_folder.Child("leader"), new(long.MaxValue), Quiet.Logger);
         leaders.Take(state, entry, term: 1);
         await leaders.Idle;
         await using var sent = File.OpenRead(Directory.GetFiles(_folder.Child("leader")).Single());

@@ -16,7 +16,7 @@ public sealed class ReadBarrierTests : IAsyncLifetime
     public Task InitializeAsync()
     {
         var submissions = new SubmissionQueue(TimeProvider.System, TimeSpan.FromSeconds(5));
-        _store = new(submissions, new(_folder.Path, long.MaxValue, Quiet.Logger), new(TimeProvider.System), Quiet.Logger);
+        _store = new(submissions, new(_folder.Path, new(long.MaxValue), Quiet.Logger), new(TimeProvider.System), Quiet.Logger);
         _barrier = new(_store, () => _route, () => _isNear, TimeProvider.System, TimeSpan.FromSeconds(30), Quiet.Logger);
         _running = _barrier.RunAsync(_over.Token);
         return Task.CompletedTask;

@@ -126,7 +126,7 @@ public sealed class ReceivedSnapshotTests : IDisposable
 
     private async Task<(byte[] Bytes, string Digest)> Taken(long entry)
     {
-        var leader = new SnapshotStore(_leaders.Path, long.MaxValue, Quiet.Logger);
+        var leader = new SnapshotStore(_leaders.Path, new(long.MaxValue), Quiet.Logger);
         var state = State((int)entry);
         leader.Take(state, entry, Term);
         await leader.Idle;
@@ -135,7 +135,7 @@ public sealed class ReceivedSnapshotTests : IDisposable
 
     private SnapshotFile Latest()
     {
-        var leader = new SnapshotStore(_leaders.Path, long.MaxValue, Quiet.Logger);
+        var leader = new SnapshotStore(_leaders.Path, new(long.MaxValue), Quiet.Logger);
         leader.LoadNewest();
         return leader.Latest!; // one was taken
     }
@@ -149,5 +149,5 @@ public sealed class ReceivedSnapshotTests : IDisposable
     private Task<LoadedSnapshot> Install(SnapshotStore snapshots, long entry, byte[] bytes)
         => snapshots.InstallAsync(entry, Send(bytes), CancellationToken.None, CancellationToken.None);
 
-    private SnapshotStore Open(int waitMs = 30_000) => new(_own.Path, long.MaxValue, Quiet.Logger) { InstallWait = TimeSpan.FromMilliseconds(waitMs) };
+    private SnapshotStore Open(int waitMs = 30_000) => new(_own.Path, new(long.MaxValue), Quiet.Logger) { InstallWait = TimeSpan.FromMilliseconds(waitMs) };
 }

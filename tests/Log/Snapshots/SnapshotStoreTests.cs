@@ -98,7 +98,7 @@ public sealed class SnapshotStoreTests : IDisposable
     [Fact]
     public async Task A_snapshot_is_taken_when_the_log_has_grown_enough()
     {
-        var snapshots = new SnapshotStore(_folder.Path, logBytesBetween: 100_000, Quiet.Logger);
+        var snapshots = new SnapshotStore(_folder.Path, new(leastBytes: 100_000), Quiet.Logger);
         var state = State(1);
         snapshots.EntryApplied(state, 1, 1, 60_000);
         await snapshots.Idle;
@@ -123,7 +123,7 @@ public sealed class SnapshotStoreTests : IDisposable
     public async Task Nodes_that_apply_the_same_take_their_snapshots_at_different_times(string node, params int[] expected)
     {
         var members = new MemberTable(LogIndex.None, [Member("n3"), Member("n1"), Member("n2")]);
-        var snapshots = new SnapshotStore(_folder.Path, logBytesBetween: 900_000, Quiet.Logger) { FirstAfter = members.PartUpTo(node) };
+        var snapshots = new SnapshotStore(_folder.Path, new(leastBytes: 900_000), Quiet.Logger) { FirstAfter = members.PartUpTo(node) };
         var state = State(1);
         var taken = new SortedSet<string>(StringComparer.Ordinal);
         for (var entry = 1; entry <= 27; entry++)
@@ -140,16 +140,16 @@ public sealed class SnapshotStoreTests : IDisposable
     [Fact]
     public async Task A_snapshot_is_taken_after_so_many_entries_however_small()
     {
-        var snapshots = new SnapshotStore(_folder.Path, long.MaxValue, Quiet.Logger);
+        var snapshots = new SnapshotStore(_folder.Path, new(long.MaxValue), Quiet.Logger);
         var state = State(1);
-        for (var entry = 1; entry <= SnapshotStore.EntriesBetween; entry++)
+        for (var entry = 1; entry <= SnapshotDistance.LeastEntries; entry++)
             snapshots.EntryApplied(state, entry, 1, 1);
         await snapshots.Idle;
         for (var entry = 1; entry < SnapshotStore.MaxEntriesBehind; entry++)
-            snapshots.EntryApplied(state, SnapshotStore.EntriesBetween + entry, 1, 1);
+            snapshots.EntryApplied(state, SnapshotDistance.LeastEntries + entry, 1, 1);
         Assert.Null(snapshots.Latest);
-        snapshots.EntryApplied(state, SnapshotStore.EntriesBetween + SnapshotStore.MaxEntriesBehind, 1, 1);
-        Assert.Equal(SnapshotStore.EntriesBetween, snapshots.Latest?.Index);
+        snapshots.EntryApplied(state, SnapshotDistance.LeastEntries + SnapshotStore.MaxEntriesBehind, 1, 1);
+        Assert.Equal(SnapshotDistance.LeastEntries, snapshots.Latest?.Index);
     }
 
     [Theory]
@@ -164,14 +164,14 @@ public sealed class SnapshotStoreTests : IDisposable
             state.Apply(new Set($"k{key}".Utf8(), new byte[1_000_000], TtlMs: 1), session);
         await Taken((0, state));
         var stateBytes = new FileInfo(PathOf(0)).Length;
-        var snapshots = new SnapshotStore(_folder.Path, long.MaxValue, Quiet.Logger) { RoomBytes = () => (2 * stateBytes) - (hasRoom ? 0 : 1) };
+        var snapshots = new SnapshotStore(_folder.Path, new(long.MaxValue) { RoomBytes = () => (2 * stateBytes) - (hasRoom ? 0 : 1) }, Quiet.Logger);
         snapshots.LoadNewest();
 
         var entry = 1;
         while (!snapshots.IsDueWith(1))
             snapshots.EntryApplied(state, entry++, 1, 1);
 
-        Assert.Equal(hasRoom ? stateBytes / SnapshotStore.StateBytesPerEntry : SnapshotStore.EntriesBetween, entry);
+        Assert.Equal(hasRoom ? stateBytes / SnapshotDistance.StateBytesPerEntry : SnapshotDistance.LeastEntries, entry);
     }
 
     [Fact]
@@ -188,7 +188,7 @@ public sealed class SnapshotStoreTests : IDisposable
     {
         const int Between = 100_000;
         var retention = new LogRetention(static _ => -1, static () => long.MaxValue, Quiet.Logger);
-        var snapshots = new SnapshotStore(_folder.Path, Between, Quiet.Logger) { Retention = retention };
+        var snapshots = new SnapshotStore(_folder.Path, new(Between), Quiet.Logger) { Retention = retention };
         var (state, entry) = (State(1), 0);
         retention.Sending("n2", entry);
         while (entry < LogRetention.MaxDistances)
@@ -204,6 +204,24 @@ public sealed class SnapshotStoreTests : IDisposable
 
         Assert.Equal(1, snapshots.Latest?.Index);
         Assert.True(snapshots.IsDueWith(1));
+    }
+
+    /// <summary>The state that the node is sent is older by that factor too.</summary>
+    [Fact]
+    public async Task The_log_that_is_kept_for_a_node_grows_with_the_expansion_factor()
+    {
+        var stateBytes = (int)(await Taken((0, State(1)))).Latest!.FileBytes; // just taken
+        var retention = new LogRetention(static _ => -1, static () => long.MaxValue, Quiet.Logger);
+        var snapshots = new SnapshotStore(_folder.Path, new(leastBytes: stateBytes), Quiet.Logger) { Retention = retention };
+        var state = State(1);
+        retention.Sending("n2", 0);
+        snapshots.EntryApplied(state, 1, 1, stateBytes);
+        await snapshots.Idle;
+
+        snapshots.EntryApplied(state, 2, 1, (LogRetention.MaxDistances * SnapshotDistance.ExpansionFactor * stateBytes) - 1);
+        Assert.Null(snapshots.Latest);
+        snapshots.EntryApplied(state, 3, 1, 1);
+        Assert.Equal(1, snapshots.Latest?.Index);
     }
 
     [Fact]
@@ -301,7 +319,7 @@ public sealed class SnapshotStoreTests : IDisposable
         return snapshots;
     }
 
-    private SnapshotStore Open() => new(_folder.Path, long.MaxValue, Quiet.Logger);
+    private SnapshotStore Open() => new(_folder.Path, new(long.MaxValue), Quiet.Logger);
 
     private string PathOf(long entry) => Path.Combine(_folder.Path, $"{entry:D20}.snapshot");
 }
