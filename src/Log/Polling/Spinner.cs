@@ -29,11 +29,22 @@ internal sealed class Spinner(TimeProvider time, Action yield)
     /// <summary>What comes so soon after a pause is taken to belong to the message that ended it.</summary>
     private static readonly TimeSpan AloneFor = TimeSpan.FromMilliseconds(2);
 
+    /// <summary>A yield that takes longer, and is no loss, was another thread's turn. What a lone client's request makes others do takes less.</summary>
+    private static readonly TimeSpan Turn = TimeSpan.FromMicroseconds(100);
+
+    /// <summary>Two turns with no more between them say that the processor is shared. One alone may be a timer's.</summary>
+    private static readonly TimeSpan TurnsWithin = TimeSpan.FromMilliseconds(1);
+
+    /// <summary>Who has ceased to yield finds it out anew after so long.</summary>
+    private static readonly TimeSpan SharedFor = TimeSpan.FromMilliseconds(100);
+
     private readonly long _start = time.GetTimestamp();
     private TimeSpan _beganAt;
     private TimeSpan _spinsUntil;
     private TimeSpan _aloneUntil;
     private TimeSpan _restsUntil;
+    private TimeSpan _nextTurnBy;
+    private TimeSpan _sharesUntil;
 
     internal Spinner()
         : this(TimeProvider.System, static () => Thread.Yield())
@@ -42,6 +53,9 @@ internal sealed class Spinner(TimeProvider time, Action yield)
 
     /// <summary>False: it is time to sleep.</summary>
     internal bool Spins => Now is var now && now < _spinsUntil && now >= _restsUntil && now >= _aloneUntil;
+
+    /// <summary>Under load its yields have lately given others their turns. Raft's threads stand back then; an event loop does better to spin on (docs/adr/0125).</summary>
+    internal bool SharesProcessor => Now < _sharesUntil;
 
     private TimeSpan Now => time.GetElapsedTime(_start);
 
@@ -55,10 +69,10 @@ internal sealed class Spinner(TimeProvider time, Action yield)
         _beganAt = now;
     }
 
-    /// <summary>Yields once, outside of a wait, unless it rests after a loss.</summary>
+    /// <summary>Yields once, outside of a wait, unless it rests after a loss or shares its processor.</summary>
     internal void GiveWay()
     {
-        if (Now >= _restsUntil)
+        if (Now >= _restsUntil && !SharesProcessor)
             Yield();
     }
 
@@ -67,8 +81,17 @@ internal sealed class Spinner(TimeProvider time, Action yield)
     {
         var before = Now;
         yield();
-        var away = Now - before;
+        var now = Now;
+        var away = now - before;
         if (away > LongYield)
-            _restsUntil = Now + TimeSpan.FromTicks(Math.Min(away.Ticks * RestPerLoss, LongestRest.Ticks));
+        {
+            _restsUntil = now + TimeSpan.FromTicks(Math.Min(away.Ticks * RestPerLoss, LongestRest.Ticks));
+        }
+        else if (away > Turn && before >= _aloneUntil)
+        {
+            if (before < _nextTurnBy)
+                _sharesUntil = now + SharedFor;
+            _nextTurnBy = now + TurnsWithin;
+        }
     }
 }

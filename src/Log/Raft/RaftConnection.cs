@@ -34,7 +34,7 @@ internal sealed class RaftConnection : IDisposable
     /// <summary>The longest sleep.</summary>
     internal static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
 
-    private readonly Spinner _spinner = new();
+    private readonly Spinner _spinner;
     private readonly Socket _socket;
     private readonly CancellationTokenSource _closed = new();
     private readonly Lock _writing = new();
@@ -46,8 +46,10 @@ internal sealed class RaftConnection : IDisposable
     private int _isDisposed;
 
     /// <param name="socket">Belongs to the connection from now on.</param>
-    internal RaftConnection(UnwatchedSocket socket)
+    /// <param name="spinner">Of the thread that reads; one by the system's clock otherwise.</param>
+    internal RaftConnection(UnwatchedSocket socket, Spinner? spinner = null)
     {
+        _spinner = spinner ?? new();
         _socket = socket.Socket;
         Prepare(_socket);
         Closed = _closed.Token;
@@ -117,7 +119,7 @@ internal sealed class RaftConnection : IDisposable
         return false;
     }
 
-    /// <summary>Offers the processor to other threads once, unless that has cost much lately. For the thread that reads.</summary>
+    /// <summary>Offers the processor to other threads once, unless that has cost much lately or it shares the processor. For the thread that reads.</summary>
     internal void GiveWay() => _spinner.GiveWay();
 
     /// <summary>Takes what has arrived of small frames without waiting; <see cref="HasNext"/> tells whether one is whole. False: the connection has ended. On Linux.</summary>
@@ -214,16 +216,23 @@ internal sealed class RaftConnection : IDisposable
                 _end += received;
                 if (error != SocketError.WouldBlock)
                     return received > 0;
-                if (_spinner.Spins)
+                if (_spinner.Spins && !_spinner.SharesProcessor)
                     _spinner.Yield();
                 else
-                    _socket.Poll(maySleep?.Invoke() ?? LookEvery, SelectMode.SelectRead);
+                    Sleep(maySleep?.Invoke() ?? LookEvery);
             }
         }
         catch (Exception ended) when (ended is ObjectDisposedException or SocketException)
         {
             return false;
         }
+    }
+
+    /// <summary>On a shared processor it interrupts nobody when it wakes: that may be the leader's event loop, for which all clients wait (docs/adr/0125).</summary>
+    private void Sleep(TimeSpan limit)
+    {
+        using var policy = _spinner.SharesProcessor ? BatchPolicy.Take() : default;
+        _socket.Poll(limit, SelectMode.SelectRead);
     }
 
     private void ShutDown()

@@ -6,6 +6,7 @@ namespace AdvoCache.Tests.Log.Polling;
 public sealed class SpinnerTests
 {
     private static readonly TimeSpan Short = TimeSpan.FromMicroseconds(10);
+    private static readonly TimeSpan Turn = TimeSpan.FromMicroseconds(101);
 
     private readonly FakeTimeProvider _time = new();
     private readonly Spinner _spinner;
@@ -71,6 +72,43 @@ public sealed class SpinnerTests
         Assert.Equal(1, YieldsOfAWait(TimeSpan.FromMilliseconds(lostMs)));
         NoWaitSpinsFor(restMs);
         Assert.Equal(5, YieldsOfAWait(Short));
+    }
+
+    [Fact]
+    public void Who_gives_others_a_turn_twice_shares_the_processor_for_a_while_and_gives_way_no_more()
+    {
+        YieldsOfAWait(Turn);
+        Assert.False(_spinner.SharesProcessor);
+        YieldsOfAWait(Turn);
+        Assert.True(_spinner.SharesProcessor);
+        Assert.Equal(5, YieldsOfAWait(Short)); // as an event loop does
+
+        var before = _time.GetTimestamp();
+        _spinner.GiveWay();
+        Assert.Equal(TimeSpan.Zero, _time.GetElapsedTime(before));
+        _time.Advance(TimeSpan.FromMilliseconds(99));
+        Assert.True(_spinner.SharesProcessor);
+        _time.Advance(TimeSpan.FromMilliseconds(1));
+        Assert.False(_spinner.SharesProcessor);
+    }
+
+    /// <summary>Of a lone client; of timers; to a thread that computes; around changes that come after pauses.</summary>
+    [Theory]
+    [InlineData(100, 0, 1)]
+    [InlineData(101, 1_000, 1)]
+    [InlineData(1_001, 0, 2)]
+    [InlineData(101, 20_000, 2)]
+    public void Other_yields_do_not_say_that_the_processor_is_shared(int yieldMicroseconds, int microsecondsApart, int inARow)
+    {
+        _yieldTakes = TimeSpan.FromMicroseconds(yieldMicroseconds);
+        for (var wait = 0; wait < 10; wait++)
+        {
+            _time.Advance(TimeSpan.FromMicroseconds(microsecondsApart));
+            _spinner.Begin();
+            for (var yields = 0; yields < inARow; yields++)
+                _spinner.Yield();
+            Assert.False(_spinner.SharesProcessor);
+        }
     }
 
     /// <summary>Although they follow each other soon.</summary>

@@ -1,5 +1,8 @@
 using System.Buffers;
 using AdvoCache.Log;
+using AdvoCache.Tests.Log.Polling;
+using AdvoCache.Tests.Support;
+using Microsoft.Extensions.Time.Testing;
 
 namespace AdvoCache.Tests.Log.Raft;
 
@@ -67,6 +70,47 @@ public sealed class RaftConnectionTests : IDisposable
         _near.Send(Frame(100).AsSpan(..50));
         (byOtherSide ? _near : _far).Dispose();
         Assert.False(await reading.WaitAsync(TimeSpan.FromSeconds(30)));
+    }
+
+    [PolicyFact]
+    public async Task Who_shares_the_processor_does_not_spin_and_has_the_batch_policy_while_it_sleeps()
+    {
+        var (time, yields) = (new FakeTimeProvider(), 0);
+        var spinner = new Spinner(time, () => time.Advance(TimeSpan.FromMicroseconds(++yields * 101)));
+        spinner.Yield();
+        spinner.Yield();
+        var (near, far) = ConnectedPair.Sockets();
+        using RaftConnection leader = new(new(near)), follower = new(new(far), spinner);
+
+        var reader = new ScheduledThread(() =>
+        {
+            Assert.True(follower.TryRead(out _));
+            Assert.Equal(ScheduledThread.Ordinary, ScheduledThread.OwnPolicy);
+        });
+        await Eventually.Until("the reader has the batch policy", () => reader.Done.IsCompleted || reader.Policy == ScheduledThread.Batch);
+        leader.Send(Frame(3));
+        await reader.Done;
+        Assert.Equal(2, yields);
+    }
+
+    /// <summary>With the batch policy a lone change would wait for threads that compute.</summary>
+    [PolicyFact]
+    public async Task Who_does_not_share_it_sleeps_with_the_ordinary_policy()
+    {
+        var time = new FakeTimeProvider();
+        var (near, far) = ConnectedPair.Sockets();
+        using RaftConnection leader = new(new(near)), follower = new(new(far), new(time, () => time.Advance(TimeSpan.FromMicroseconds(10))));
+        var mayBeAsleep = new TaskCompletionSource();
+
+        var reader = new ScheduledThread(() => Assert.True(follower.TryRead(out _, maySleep: () =>
+        {
+            mayBeAsleep.TrySetResult();
+            return TimeSpan.FromSeconds(30);
+        })));
+        await Eventually.Until("the reader sleeps", () => mayBeAsleep.Task.IsCompleted && reader.Sleeps);
+        Assert.Equal(ScheduledThread.Ordinary, reader.Policy);
+        leader.Send(Frame(3));
+        await reader.Done;
     }
 
     [Fact]
