@@ -100,6 +100,8 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
             }
             if (works.Contains("busy"))
                 comparison.BusyMachine(new("set", 1, 1, 100), Scratch);
+            if (works.Contains("sparse"))
+                await comparison.SparseOnBusyMachineAsync(new("set", 1, 1, 100), rates: [100, 1_000], PacedFanOut, Scratch);
             if (works.Contains("fanout"))
                 comparison.FanOut(FanOuts.Where(work => IsWanted(work.Name)));
             if (works.Contains("bursts"))
@@ -107,7 +109,7 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
             if (works.Contains("libraries"))
                 await comparison.LibrariesAsync(LibraryWork.All.Where(work => IsWanted(work.Name)));
             if (works.Contains("interleaved"))
-                await comparison.InterleavedAsync(PacedFanOut);
+                await comparison.InterleavedAsync(PacedFanOut, $"{PacedFanOut.Name}, interleaved");
             if (targets.OfType<AdvoCacheTarget>().FirstOrDefault(static target => target.Nodes > 1) is { } cluster)
             {
                 if (works.Contains("open"))

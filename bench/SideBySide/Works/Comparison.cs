@@ -41,9 +41,8 @@ internal sealed class Comparison(IReadOnlyList<Target> targets, Results results,
         TaskScheduler.Default);
 
     /// <summary>A paced fan-out of AdvoCache's builds and Redis, write by write: the machine's speed drifts too much for turns of seconds to tell a few hundredths (docs/adr/0069).</summary>
-    internal async Task InterleavedAsync(FanOutWork work)
+    internal async Task InterleavedAsync(FanOutWork work, string name)
     {
-        var name = $"{work.Name}, interleaved";
         Target[] compared = [.. targets.Where(static target => target.Name is "advocache 3" or "advocache 3 other" or "advocache 3 env" or "redis")];
         for (var round = 0; round < rounds; round++)
         {
@@ -97,6 +96,21 @@ internal sealed class Comparison(IReadOnlyList<Target> targets, Results results,
         var name = $"{work.Name} on a busy machine";
         using (new BusyNeighbours(scratch))
             Repeat(name, work.Suits, target => work.Measure(target, meter) with { Work = name });
+    }
+
+    /// <summary>What a few requests and changes feel of processes that take all processors. With the p90: there the p99 of all systems is about a time slice.</summary>
+    internal async Task SparseOnBusyMachineAsync(RequestWork few, IEnumerable<double> rates, FanOutWork paced, string scratch)
+    {
+        using var neighbours = new BusyNeighbours(scratch);
+        var earlier = results.Samples.Count;
+        foreach (var perSecond in rates)
+        {
+            var name = $"{few.Name} at {perSecond}/s on a busy machine";
+            Repeat(name, few.Suits, target => few.MeasureSteady(target, meter, perSecond) with { Work = name });
+        }
+        await InterleavedAsync(paced, $"{paced.Name} on a busy machine");
+        foreach (var sample in results.Samples.Skip(earlier))
+            results.Add($"p90 of {sample.Work}", sample.Target, sample.P90, "ms");
     }
 
     /// <summary>Plays rounds that do not count while the runtime still compiles the libraries: on a busy machine that takes half a processor for ten seconds and more.</summary>

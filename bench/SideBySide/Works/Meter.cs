@@ -53,6 +53,7 @@ internal sealed class Meter(TimeSpan warmUp, TimeSpan counted, params Increase[]
         {
             StolenShare = stolen / latencies.Counted.TotalSeconds,
             Slowest = latencies.Percentile(100),
+            P90 = latencies.Percentile(90),
             Stall = Stall.In(latencies, hiccups.Stop(), KernelCounters.Read().Since(counters), target.TakePrinted()),
         };
     }

@@ -18,6 +18,9 @@ internal sealed record Sample(
     /// <summary>Of a single round; in milliseconds.</summary>
     internal double Slowest { get; init; }
 
+    /// <summary>Of a single round; in milliseconds.</summary>
+    internal double P90 { get; init; }
+
     internal Stall? Stall { get; init; }
 
     /// <summary>For figures that stand without the number of refusals.</summary>
