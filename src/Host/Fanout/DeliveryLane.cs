@@ -1,4 +1,5 @@
 using AdvoCache.Host.Connections;
+using AdvoCache.Log;
 
 namespace AdvoCache.Host.Fanout;
 

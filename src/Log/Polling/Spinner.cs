@@ -14,9 +14,6 @@ internal sealed class Spinner(TimeProvider time, Action yield)
 
     private static readonly TimeSpan SpinsFor = TimeSpan.FromMicroseconds(50);
 
-    /// <summary>A yield that takes longer is a loss.</summary>
-    private static readonly TimeSpan LongYield = TimeSpan.FromMilliseconds(1);
-
     /// <summary>The whole process may have stood still.</summary>
     private static readonly TimeSpan LongestRest = TimeSpan.FromMilliseconds(200);
 
@@ -39,6 +36,7 @@ internal sealed class Spinner(TimeProvider time, Action yield)
     private static readonly TimeSpan SharedFor = TimeSpan.FromMilliseconds(100);
 
     private readonly long _start = time.GetTimestamp();
+    private Yielder? _offers;
     private TimeSpan _beganAt;
     private TimeSpan _spinsUntil;
     private TimeSpan _aloneUntil;
@@ -69,12 +67,8 @@ internal sealed class Spinner(TimeProvider time, Action yield)
         _beganAt = now;
     }
 
-    /// <summary>Yields once, outside of a wait, unless it rests after a loss or shares its processor.</summary>
-    internal void GiveWay()
-    {
-        if (Now >= _restsUntil && !SharesProcessor)
-            Yield();
-    }
+    /// <summary>Yields once, outside of a wait, unless it rests after a loss or shares its processor. Seldom after several losses: a rest may be over before the next message comes (docs/adr/0126).</summary>
+    internal void GiveWay() => (_offers ??= new(time, YieldIfFree)).Offer();
 
     /// <summary>Between two looks.</summary>
     internal void Yield()
@@ -83,7 +77,7 @@ internal sealed class Spinner(TimeProvider time, Action yield)
         yield();
         var now = Now;
         var away = now - before;
-        if (away > LongYield)
+        if (away > Yielder.LongYield)
         {
             _restsUntil = now + TimeSpan.FromTicks(Math.Min(away.Ticks * RestPerLoss, LongestRest.Ticks));
         }
@@ -93,5 +87,11 @@ internal sealed class Spinner(TimeProvider time, Action yield)
                 _sharesUntil = now + SharedFor;
             _nextTurnBy = now + TurnsWithin;
         }
+    }
+
+    private void YieldIfFree()
+    {
+        if (Now >= _restsUntil && !SharesProcessor)
+            Yield();
     }
 }

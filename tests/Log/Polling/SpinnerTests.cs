@@ -7,6 +7,7 @@ public sealed class SpinnerTests
 {
     private static readonly TimeSpan Short = TimeSpan.FromMicroseconds(10);
     private static readonly TimeSpan Turn = TimeSpan.FromMicroseconds(101);
+    private static readonly TimeSpan TimeSlice = TimeSpan.FromMilliseconds(3);
 
     private readonly FakeTimeProvider _time = new();
     private readonly Spinner _spinner;
@@ -49,11 +50,8 @@ public sealed class SpinnerTests
     {
         _time.Advance(TimeSpan.FromSeconds(1));
         _spinner.Begin();
-        _yieldTakes = TimeSpan.FromMilliseconds(3);
-        var before = _time.GetTimestamp();
-        _spinner.GiveWay();
-        _spinner.GiveWay();
-        Assert.Equal(_yieldTakes, _time.GetElapsedTime(before));
+        Assert.True(GivesWay(TimeSlice));
+        Assert.False(GivesWay(TimeSlice));
     }
 
     [Fact]
@@ -75,6 +73,22 @@ public sealed class SpinnerTests
     }
 
     [Fact]
+    public void On_a_busy_machine_it_seldom_gives_way_though_each_rest_is_over_before_the_next_message()
+    {
+        Assert.Equal(Yielder.LossesAtOnce, LossesOfLoneMessages(Yielder.OffersPerLoss));
+        Assert.Equal(2, LossesOfLoneMessages(2 * Yielder.OffersPerLoss));
+    }
+
+    /// <summary>Or a follower under load would not find out that it shares its processor.</summary>
+    [Fact]
+    public void Who_seldom_gives_way_still_spins_under_load()
+    {
+        LossesOfLoneMessages(100);
+        NoWaitSpinsFor(ms: 2);
+        Assert.Equal(5, YieldsOfAWait(Short));
+    }
+
+    [Fact]
     public void Who_gives_others_a_turn_twice_shares_the_processor_for_a_while_and_gives_way_no_more()
     {
         YieldsOfAWait(Turn);
@@ -83,9 +97,7 @@ public sealed class SpinnerTests
         Assert.True(_spinner.SharesProcessor);
         Assert.Equal(5, YieldsOfAWait(Short)); // as an event loop does
 
-        var before = _time.GetTimestamp();
-        _spinner.GiveWay();
-        Assert.Equal(TimeSpan.Zero, _time.GetElapsedTime(before));
+        Assert.False(GivesWay(Short));
         _time.Advance(TimeSpan.FromMilliseconds(99));
         Assert.True(_spinner.SharesProcessor);
         _time.Advance(TimeSpan.FromMilliseconds(1));
@@ -119,6 +131,21 @@ public sealed class SpinnerTests
             Assert.Equal(0, YieldsOfAWait(Short));
             _time.Advance(TimeSpan.FromMicroseconds(250));
         }
+    }
+
+    private int LossesOfLoneMessages(int messages) => Enumerable.Range(0, messages).Count(_ =>
+    {
+        _time.Advance(TimeSpan.FromSeconds(1));
+        _spinner.Begin();
+        return GivesWay(TimeSlice);
+    });
+
+    private bool GivesWay(TimeSpan takes)
+    {
+        _yieldTakes = takes;
+        var before = _time.GetTimestamp();
+        _spinner.GiveWay();
+        return _time.GetTimestamp() != before;
     }
 
     private int YieldsOfAWait(TimeSpan eachTakes)

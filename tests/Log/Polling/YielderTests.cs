@@ -1,7 +1,7 @@
-using AdvoCache.Host.Fanout;
+using AdvoCache.Log;
 using Microsoft.Extensions.Time.Testing;
 
-namespace AdvoCache.Tests.Host.Fanout;
+namespace AdvoCache.Tests.Log.Polling;
 
 public sealed class YielderTests
 {

@@ -1,31 +1,33 @@
-namespace AdvoCache.Host.Fanout;
+namespace AdvoCache.Log;
 
 /// <summary>
-/// Offers the processor to other threads while a change is told: a client or another node on this machine may be waiting for it, and would do nothing until all are told (docs/adr/0061, 0062).
+/// Offers the processor to other threads on the way of a change: a client or another node on this machine may be waiting for it, and would do nothing meanwhile (docs/adr/0061, 0062).
 /// But a thread that computes keeps it for a whole time slice. Invariant: at most one offer in <see cref="OffersPerLoss"/> ends so, after the first few. For one thread at a time.
 /// </summary>
 /// <param name="time">Measures the yields.</param>
 /// <param name="yield">Offers the processor.</param>
-internal sealed class Yielder(TimeProvider time, Action yield)
+public sealed class Yielder(TimeProvider time, Action yield)
 {
-    /// <summary>Offers are counted, not time: a sheet that changes once a second would otherwise lose every time.</summary>
-    internal const int OffersPerLoss = 200;
+    /// <summary>Offers are counted, not time: a sheet that changes once a second would otherwise lose every time. A change makes several, on each node (docs/adr/0126).</summary>
+    internal const int OffersPerLoss = 2_000;
 
     /// <summary>A quiet machine has a loss now and then too.</summary>
     internal const int LossesAtOnce = 3;
 
     /// <summary>A yield that takes longer is a loss.</summary>
-    private static readonly TimeSpan LongYield = TimeSpan.FromMilliseconds(1);
+    internal static readonly TimeSpan LongYield = TimeSpan.FromMilliseconds(1);
 
     /// <summary>In offers.</summary>
     private int _debt;
 
-    internal Yielder()
+    /// <summary>By the system's clock and scheduler.</summary>
+    public Yielder()
         : this(TimeProvider.System, static () => Thread.Yield())
     {
     }
 
-    internal void Offer()
+    /// <summary>Yields, unless too many of the last offers were losses.</summary>
+    public void Offer()
     {
         _debt = Math.Max(0, _debt - 1);
         if (_debt > (LossesAtOnce - 1) * OffersPerLoss)
