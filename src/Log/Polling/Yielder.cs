@@ -8,8 +8,8 @@ namespace AdvoCache.Log;
 /// <param name="yield">Offers the processor.</param>
 public sealed class Yielder(TimeProvider time, Action yield)
 {
-    /// <summary>Offers are counted, not time: a sheet that changes once a second would otherwise lose every time. A change makes several, on each node (docs/adr/0126).</summary>
-    internal const int OffersPerLoss = 2_000;
+    /// <summary>Offers are counted, not time: a sheet that changes once a second would otherwise lose every time.</summary>
+    internal const int OffersPerLoss = 200;
 
     /// <summary>A quiet machine has a loss now and then too.</summary>
     internal const int LossesAtOnce = 3;
