@@ -19,6 +19,9 @@ internal sealed class ApplyLoop
     private readonly IndexWaiters _waiters = new(TaskCreationOptions.None);
     private readonly List<TaskCompletionSource> _reached = [];
     private readonly Queue<TaskCompletionSource> _claims = [];
+
+    /// <summary>For entries that are not in memory any more: at a start, and when this loop is far behind the log.</summary>
+    private readonly byte[] _fromFile = GC.AllocateUninitializedArray<byte>(RecentRecords.BlockBytes);
     private Exception? _failure;
     private bool _isTaken;
     private long _applied;
@@ -192,7 +195,7 @@ internal sealed class ApplyLoop
         var entry = _entryAt(index);
         if (here && entry.Length > MaxBytesHere)
             return false;
-        var payload = entry.Payload;
+        var payload = entry.Read(_fromFile);
         return (!here || _applier.IsShort(payload, ref budget)) && _applier.TryApply(index, entry.Term, payload, here);
     }
 

@@ -11,13 +11,12 @@ internal readonly struct StoredEntry : IRaftLogEntry
     private readonly ReadOnlyMemory<byte> _payload;
     private readonly object? _source;
     private readonly int _offset;
-    private readonly int _length;
 
     internal StoredEntry(long term, ReadOnlyMemory<byte> payload)
     {
         Term = term;
         _payload = payload;
-        _length = payload.Length;
+        PayloadBytes = payload.Length;
     }
 
     internal StoredEntry(long term, Segment segment, int offset, int length)
@@ -25,7 +24,7 @@ internal readonly struct StoredEntry : IRaftLogEntry
         Term = term;
         _source = segment;
         _offset = offset;
-        _length = length;
+        PayloadBytes = length;
     }
 
     internal StoredEntry(ISnapshot snapshot)
@@ -36,23 +35,34 @@ internal readonly struct StoredEntry : IRaftLogEntry
 
     public long Term { get; }
 
-    public long? Length => _source is ISnapshot snapshot ? snapshot.Length : _length;
+    public long? Length => _source is ISnapshot snapshot ? snapshot.Length : PayloadBytes;
 
     bool ILogEntry.IsSnapshot => _source is ISnapshot;
 
     bool IDataTransferObject.IsReusable => true;
 
+    internal int PayloadBytes { get; }
+
     /// <summary>The payload, read from the file if need be.</summary>
-    internal ReadOnlyMemory<byte> Payload
+    internal ReadOnlyMemory<byte> Payload => Read(buffer: default);
+
+    /// <summary>The same, and the file is read into that buffer if it is long enough.</summary>
+    internal ReadOnlyMemory<byte> Read(Memory<byte> buffer)
     {
-        get
-        {
-            if (_source is not Segment segment)
-                return _payload;
-            var payload = new byte[_length];
-            segment.Read(payload, _offset);
-            return payload;
-        }
+        if (_source is not Segment)
+            return _payload;
+        var payload = PayloadBytes <= buffer.Length ? buffer[..PayloadBytes] : new byte[PayloadBytes];
+        CopyTo(payload.Span);
+        return payload;
+    }
+
+    /// <summary>Fills room of <see cref="PayloadBytes"/>, straight from the file if need be.</summary>
+    internal void CopyTo(Span<byte> room)
+    {
+        if (_source is Segment segment)
+            segment.Read(room, _offset);
+        else
+            _payload.Span.CopyTo(room);
     }
 
     bool IDataTransferObject.TryGetMemory(out ReadOnlyMemory<byte> memory)
