@@ -19,9 +19,6 @@ internal sealed class ApplyLoop
     private readonly IndexWaiters _waiters = new(TaskCreationOptions.None);
     private readonly List<TaskCompletionSource> _reached = [];
     private readonly Queue<TaskCompletionSource> _claims = [];
-
-    /// <summary>For entries that are not in memory any more: at a start, and when this loop is far behind the log.</summary>
-    private readonly byte[] _fromFile = GC.AllocateUninitializedArray<byte>(RecentRecords.BlockBytes);
     private Exception? _failure;
     private bool _isTaken;
     private long _applied;
@@ -195,7 +192,7 @@ internal sealed class ApplyLoop
         var entry = _entryAt(index);
         if (here && entry.Length > MaxBytesHere)
             return false;
-        var payload = entry.Read(_fromFile);
+        var payload = entry.Payload;
         return (!here || _applier.IsShort(payload, ref budget)) && _applier.TryApply(index, entry.Term, payload, here);
     }
 

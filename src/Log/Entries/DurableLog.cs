@@ -250,7 +250,7 @@ internal sealed class DurableLog : IAsyncDisposable
             while (last < _entries.Last && frame.WrittenCount < maxBytes)
             {
                 var entry = _entries.Get(++last);
-                CopyPayload(entry, RaftMessage.Add(frame, entry.Term, entry.PayloadBytes));
+                RaftMessage.Add(frame, entry.Term, PayloadOf(entry));
             }
             // Entries of earlier terms are not committed by being counted (Raft, 5.4.2). On a disk it would cost reads more than it gains (docs/adr/0072).
             var onBoth = Math.Min(last, _sync.Synced);
@@ -514,10 +514,7 @@ internal sealed class DurableLog : IAsyncDisposable
     /// <summary>An index and a term name one entry, or Raft is broken: then this node stops before it acknowledges what it has not.</summary>
     private void ThrowIfOther(long index, ReadOnlySpan<byte> payload)
     {
-        var entry = _entries.Get(index);
-        var own = new byte[entry.PayloadBytes];
-        CopyPayload(entry, own);
-        if (payload.SequenceEqual(own))
+        if (PayloadOf(_entries.Get(index)).SequenceEqual(payload))
             return;
         var broken = DamagedLogException.Entry(index);
         Fail(broken);
@@ -590,11 +587,11 @@ internal sealed class DurableLog : IAsyncDisposable
     }
 
     /// <summary>Under the gate. Raft would take a failure for the other node's, and try for ever.</summary>
-    private void CopyPayload(in StoredEntry entry, Span<byte> room)
+    private ReadOnlySpan<byte> PayloadOf(in StoredEntry entry)
     {
         try
         {
-            entry.CopyTo(room);
+            return entry.Payload.Span;
         }
         catch (IOException unreadable)
         {

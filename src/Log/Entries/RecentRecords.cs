@@ -1,12 +1,10 @@
-using System.Buffers;
-
 namespace AdvoCache.Log;
 
 /// <summary>
-/// The latest records in memory: on their way to their files, and then for those that read the log's end. Blocks are rented, and go back when nobody
+/// The latest records in memory: on their way to their files, and then for those that read the log's end. Blocks are used again when nobody
 /// reads them any more, so the collector has nothing to do with the log.
 /// </summary>
-internal sealed class RecentRecords(int blockBytes, ArrayPool<byte> pool)
+internal sealed class RecentRecords(int blockBytes)
 {
     /// <summary>For two full entries, which end a value or two behind <see cref="Proposer.MaxEntryBytes"/>.</summary>
     internal const int BlockBytes = 320 * 1024;
@@ -21,11 +19,9 @@ internal sealed class RecentRecords(int blockBytes, ArrayPool<byte> pool)
     /// <summary>Room for a record. Blocks with records up to <paramref name="unread"/> only may be used again.</summary>
     internal Span<byte> Take(Segment segment, int offset, long index, int bytes, long unread)
     {
-        if (_blocks is not [.., var block] || _startsAnew || block.Segment != segment || block.Used + bytes > blockBytes)
+        if (_blocks is not [.., var block] || _startsAnew || block.Segment != segment || block.Bytes.Length - block.Used < bytes)
         {
-            DropOldest(unread);
-            var fits = bytes <= blockBytes;
-            block = new(fits ? pool.Rent(blockBytes) : new byte[bytes], segment, offset, index) { IsReusable = fits };
+            block = new(FreeBytes(bytes, unread), segment, offset, index);
             _blocks.Add(block);
             _startsAnew = false;
         }
@@ -83,17 +79,18 @@ internal sealed class RecentRecords(int blockBytes, ArrayPool<byte> pool)
 
     internal void Clear() => _blocks.Clear();
 
-    private void DropOldest(long unread)
+    private byte[] FreeBytes(int atLeast, long unread)
     {
+        byte[]? free = null;
         while (_blocks.Count >= MinBlocks && _blocks[0] is var oldest && oldest.Written == oldest.Used)
         {
             var isUnread = oldest.Last <= unread;
             if (!isUnread && _blocks.Count < MaxBlocks)
                 break;
-            if (isUnread && oldest.IsReusable)
-                pool.Return(oldest.Bytes);
+            free = isUnread && oldest.IsReusable ? oldest.Bytes : null;
             _blocks.RemoveAt(0);
         }
+        return free?.Length == blockBytes && atLeast <= blockBytes ? free : new byte[Math.Max(atLeast, blockBytes)];
     }
 
     /// <summary>A part of one segment from <see cref="Start"/> on.</summary>
@@ -113,7 +110,7 @@ internal sealed class RecentRecords(int blockBytes, ArrayPool<byte> pool)
 
         internal int Written { get; set; }
 
-        /// <summary>Not if it was made for one long record, or had records that were cut off: whether those are being read is not known.</summary>
-        internal bool IsReusable { get; set; }
+        /// <summary>Not if it had records that were cut off: whether those are being read is not known.</summary>
+        internal bool IsReusable { get; set; } = true;
     }
 }

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Runtime.InteropServices;
 
 namespace AdvoCache.Log;
@@ -27,15 +26,14 @@ internal sealed class SegmentedLog
     /// <param name="failed">Called, under the owner's lock, when the files could not be made what they have to be: use it no more then.</param>
     /// <param name="segmentBytes">A file that has so much is followed by another.</param>
     /// <param name="blockBytes">What is kept in memory, and used again, as one.</param>
-    /// <param name="blocks">Where those come from; without: the shared pool.</param>
     /// <exception cref="DamagedLogException">Entries are missing or damaged that were on the medium before.</exception>
     internal SegmentedLog(
         string directory, long snapshotIndex, long snapshotTerm, Action<Exception> failed,
-        int segmentBytes = SegmentBytes, int blockBytes = RecentRecords.BlockBytes, ArrayPool<byte>? blocks = null)
+        int segmentBytes = SegmentBytes, int blockBytes = RecentRecords.BlockBytes)
     {
         _failed = failed;
         _segmentBytes = segmentBytes;
-        _recent = new(blockBytes, blocks ?? ArrayPool<byte>.Shared);
+        _recent = new(blockBytes);
         Directory.CreateDirectory(directory);
         _commitMark = new(directory);
         Committed = new SegmentScan(directory, snapshotIndex, _segments, _slots).Run(_commitMark.Index);

@@ -11,12 +11,13 @@ internal readonly struct StoredEntry : IRaftLogEntry
     private readonly ReadOnlyMemory<byte> _payload;
     private readonly object? _source;
     private readonly int _offset;
+    private readonly int _length;
 
     internal StoredEntry(long term, ReadOnlyMemory<byte> payload)
     {
         Term = term;
         _payload = payload;
-        PayloadBytes = payload.Length;
+        _length = payload.Length;
     }
 
     internal StoredEntry(long term, Segment segment, int offset, int length)
@@ -24,7 +25,7 @@ internal readonly struct StoredEntry : IRaftLogEntry
         Term = term;
         _source = segment;
         _offset = offset;
-        PayloadBytes = length;
+        _length = length;
     }
 
     internal StoredEntry(ISnapshot snapshot)
@@ -35,34 +36,23 @@ internal readonly struct StoredEntry : IRaftLogEntry
 
     public long Term { get; }
 
-    public long? Length => _source is ISnapshot snapshot ? snapshot.Length : PayloadBytes;
+    public long? Length => _source is ISnapshot snapshot ? snapshot.Length : _length;
 
     bool ILogEntry.IsSnapshot => _source is ISnapshot;
 
     bool IDataTransferObject.IsReusable => true;
 
-    internal int PayloadBytes { get; }
-
     /// <summary>The payload, read from the file if need be.</summary>
-    internal ReadOnlyMemory<byte> Payload => Read(buffer: default);
-
-    /// <summary>The same, and the file is read into that buffer if it is long enough.</summary>
-    internal ReadOnlyMemory<byte> Read(Memory<byte> buffer)
+    internal ReadOnlyMemory<byte> Payload
     {
-        if (_source is not Segment)
-            return _payload;
-        var payload = PayloadBytes <= buffer.Length ? buffer[..PayloadBytes] : new byte[PayloadBytes];
-        CopyTo(payload.Span);
-        return payload;
-    }
-
-    /// <summary>Fills room of <see cref="PayloadBytes"/>, straight from the file if need be.</summary>
-    internal void CopyTo(Span<byte> room)
-    {
-        if (_source is Segment segment)
-            segment.Read(room, _offset);
-        else
-            _payload.Span.CopyTo(room);
+        get
+        {
+            if (_source is not Segment segment)
+                return _payload;
+            var payload = new byte[_length];
+            segment.Read(payload, _offset);
+            return payload;
+        }
     }
 
     bool IDataTransferObject.TryGetMemory(out ReadOnlyMemory<byte> memory)

@@ -27,7 +27,6 @@ internal sealed class Proposer(
 
     private readonly ConcurrentQueue<ReceivedParcel> _received = new();
     private readonly ArrayBufferWriter<byte> _touches = new();
-    private readonly Parcel _unawaited = new(default);
 
     /// <summary>Of the latest entries, by the remainders of their indexes.</summary>
     private readonly long[] _appendedAt = new long[2 * MaxEntriesInFlight];
@@ -201,8 +200,8 @@ internal sealed class Proposer(
     private void AddCommand<TCommand>(ArrayBufferWriter<byte> entry, in TCommand command)
         where TCommand : struct, ICommand<TCommand>
     {
-        _unawaited.Reset(run());
-        _unawaited.Add(command, SessionId.None, Nobody, request: 0, deadlineMs: 0);
-        _unawaited.WriteTo(entry);
+        var parcel = new Parcel(run());
+        parcel.Add(command, SessionId.None, Nobody, request: 0, deadlineMs: 0);
+        parcel.WriteTo(entry);
     }
 }

@@ -53,14 +53,13 @@ internal readonly record struct RaftMessage(RaftRequest Kind, long Term, long In
         frame.Advance(RaftConnection.LengthBytes + HeaderBytes);
     }
 
-    /// <summary>Adds an entry; answers the room for its payload, which is to be filled before anything else is added.</summary>
-    internal static Span<byte> Add(ArrayBufferWriter<byte> frame, long term, int payloadBytes)
+    internal static void Add(ArrayBufferWriter<byte> frame, long term, ReadOnlySpan<byte> payload)
     {
-        var bytes = frame.GetSpan(EntryHeaderBytes + payloadBytes);
+        var bytes = frame.GetSpan(EntryHeaderBytes + payload.Length);
         BinaryPrimitives.WriteInt64LittleEndian(bytes, term);
-        BinaryPrimitives.WriteInt32LittleEndian(bytes[8..], payloadBytes);
-        frame.Advance(EntryHeaderBytes + payloadBytes);
-        return bytes.Slice(EntryHeaderBytes, payloadBytes);
+        BinaryPrimitives.WriteInt32LittleEndian(bytes[8..], payload.Length);
+        payload.CopyTo(bytes[EntryHeaderBytes..]);
+        frame.Advance(EntryHeaderBytes + payload.Length);
     }
 
     /// <summary>Changes <see cref="Committed"/> in a frame that is begun.</summary>

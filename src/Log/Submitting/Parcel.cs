@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using AdvoCache.Core;
 
@@ -44,9 +43,6 @@ internal sealed class Parcel
     /// <summary>Whether it is worth keeping for another use.</summary>
     internal bool IsReusable => _body.Capacity <= KeptBytes;
 
-    /// <summary>What it holds on to, full or empty.</summary>
-    internal int BufferBytes => _body.Capacity + (_items.Capacity * Unsafe.SizeOf<Item>());
-
     internal bool IsSettled => _unsettled == 0;
 
     internal bool HasSettled => _unsettled < _items.Count;
@@ -64,7 +60,7 @@ internal sealed class Parcel
         Number = 0;
         _body.ResetWrittenCount();
         _items.Clear();
-        _firstUnsettled = _unsettled = 0;
+        _firstUnsettled = 0;
         _sparse = default;
     }
 

@@ -18,11 +18,10 @@ internal sealed class SubmissionQueue
     /// <summary>More than this is copied by another thread than the socket's, which copies as much for many small commands.</summary>
     internal const int MaxBytesHere = Parcel.MaxBytes;
 
-    /// <summary>Of the parcels that are kept for another use.</summary>
-    internal const int MaxSpareBytes = 4 * 1024 * 1024;
+    private const int MaxSpares = 16;
 
     private readonly Lock _gate = new();
-    private readonly Stack<LinkedListNode<Parcel>> _spares = [];
+    private readonly Stack<LinkedListNode<Parcel>> _spares = new(MaxSpares);
     private readonly LinkedList<Parcel> _parcels = [];
     private readonly SendWindow _window = new();
     private readonly TimeProvider _time;
@@ -35,7 +34,6 @@ internal sealed class SubmissionQueue
     private long _lastParcel;
     private int _pending;
     private long _pendingBytes;
-    private int _spareBytes;
 
     internal SubmissionQueue(TimeProvider time, TimeSpan timeout)
     {
@@ -129,15 +127,27 @@ internal sealed class SubmissionQueue
         lock (_gate)
         {
             maySendAgain = _window.SlideTo(request);
-            while (found is null && _parcels.First is { } node && node.Value.TrySettleFirst(request, out var settled))
+            while (found is null && _parcels.First is { } node)
             {
-                Close(settled);
-                if (settled.Request == request)
-                    found = settled.Waiter;
+                if (node.Value.TrySettleFirst(request, out var settled))
+                {
+                    Close(settled);
+                    if (settled.Request == request)
+                        found = settled.Waiter;
+                    else
+                        (passedOver ??= []).Add(settled.Waiter);
+                }
+                else if (node.Value is { IsSettled: true, IsSent: true })
+                {
+                    _parcels.RemoveFirst();
+                    // The last of it came through the log, so whoever sent it has long written all of it.
+                    if (_spares.Count < MaxSpares && node.Value.IsReusable)
+                        _spares.Push(node);
+                }
                 else
-                    (passedOver ??= []).Add(settled.Waiter);
-                if (node.Value is { IsSettled: true, IsSent: true })
-                    Retire(node);
+                {
+                    break;
+                }
             }
         }
         if (maySendAgain)
@@ -202,23 +212,12 @@ internal sealed class SubmissionQueue
         if (last is { Value.IsFull: true })
             _lastRequest += Parcel.MaxSparseCommands; // for those that may yet join it
         if (_spares.TryPop(out var spare))
-            _spareBytes -= spare.Value.BufferBytes;
+            spare.Value.Reset(run);
         else
             spare = new(new(run));
-        spare.Value.Reset(run);
         _parcels.AddLast(spare);
         _firstUnsent ??= spare;
         return spare;
-    }
-
-    /// <summary>The last of it came through the log, so whoever sent it has long written all of it.</summary>
-    private void Retire(LinkedListNode<Parcel> node)
-    {
-        _parcels.Remove(node);
-        if (!node.Value.IsReusable || _spareBytes + node.Value.BufferBytes > MaxSpareBytes)
-            return;
-        _spareBytes += node.Value.BufferBytes;
-        _spares.Push(node);
     }
 
     private void Remove(LinkedListNode<Parcel> node)

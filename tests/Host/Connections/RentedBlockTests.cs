@@ -1,6 +1,6 @@
+using System.Buffers;
 using AdvoCache.Host.Connections;
 using AdvoCache.Host.Frames;
-using AdvoCache.Tests.Support;
 
 namespace AdvoCache.Tests.Host.Connections;
 
@@ -78,6 +78,24 @@ public sealed class RentedBlockTests
         {
             await Until;
             await base.WriteAsync(buffer, cancellationToken);
+        }
+    }
+
+    /// <summary>Writes over what is returned, as the next client would. One outbox uses it, under its lock.</summary>
+    private sealed class SpoilingPool : ArrayPool<byte>
+    {
+        internal int Rented { get; private set; }
+
+        public override byte[] Rent(int minimumLength)
+        {
+            Rented++;
+            return new byte[minimumLength];
+        }
+
+        public override void Return(byte[] array, bool clearArray = false)
+        {
+            Rented--;
+            Array.Clear(array);
         }
     }
 }

@@ -258,27 +258,6 @@ public sealed class DurableLogTests : IDisposable
         Assert.False(log.TryWriteMessage(frame, RaftRequest.Append, term: 2, after: 5, int.MaxValue, completesMajority: false, out _, out _));
     }
 
-    [Fact]
-    public async Task Entries_go_from_their_file_into_a_message_without_garbage()
-    {
-        ArrayBufferWriter<byte> fromMemory = new(), fromFile = new(64 * 1024);
-        await using (var before = await Open("leader"))
-        {
-            await Append(before, first: 1, count: 100);
-            Write(before, fromMemory);
-        }
-        await using var log = await Open("leader");
-        Write(log, new());
-
-        var allocated = GC.GetAllocatedBytesForCurrentThread();
-        Write(log, fromFile);
-        Assert.Equal(allocated, GC.GetAllocatedBytesForCurrentThread());
-        Assert.Equal(fromMemory.WrittenSpan, fromFile.WrittenSpan);
-
-        static void Write(DurableLog log, ArrayBufferWriter<byte> frame)
-            => Assert.True(log.TryWriteMessage(frame, RaftRequest.Append, term: 1, after: 0, int.MaxValue, completesMajority: false, out _, out _));
-    }
-
     /// <summary>A majority may have an entry of an earlier term, and another leader still replace it (Raft, 5.4.2).</summary>
     [Fact]
     public async Task A_leader_commits_entries_of_earlier_terms_with_one_of_its_own_only()
@@ -435,9 +414,9 @@ public sealed class DurableLogTests : IDisposable
 
     private static (RaftMessage Message, byte[] Entries) Message(long after, long afterTerm, int count, long term, long at = 1)
     {
-        var (entries, payload) = (new ArrayBufferWriter<byte>(), Codec.Entries.Of(new Moment(at)));
+        var entries = new ArrayBufferWriter<byte>();
         for (var i = 0; i < count; i++)
-            payload.CopyTo(RaftMessage.Add(entries, term, payload.Length));
+            RaftMessage.Add(entries, term, Codec.Entries.Of(new Moment(at)));
         return (new(RaftRequest.Append, term, after, afterTerm, Committed: 0), entries.WrittenSpan.ToArray());
     }
 

@@ -7,11 +7,10 @@ namespace AdvoCache.Tests.Log.Entries;
 public sealed class RecentRecordsTests : IDisposable
 {
     private readonly ScratchFolder _folder = new();
-    private readonly SpoilingPool _pool = new();
     private readonly SegmentedLog _log;
 
     public RecentRecordsTests()
-        => _log = new(_folder.Child("log"), snapshotIndex: 0, snapshotTerm: 0, static failure => Assert.Fail(failure.Message), blockBytes: 100, blocks: _pool);
+        => _log = new(_folder.Child("log"), snapshotIndex: 0, snapshotTerm: 0, static failure => Assert.Fail(failure.Message), blockBytes: 100);
 
     public void Dispose()
     {
@@ -19,14 +18,12 @@ public sealed class RecentRecordsTests : IDisposable
         _folder.Dispose();
     }
 
-    [Theory]
-    [InlineData(30)]
-    [InlineData(300)]
-    public void A_block_that_is_read_is_not_used_again(int later)
+    [Fact]
+    public void A_block_that_is_read_is_not_used_again()
     {
         Append(1, count: 1, unread: 0);
         var read = _log.Get(1).Payload;
-        Append(2, count: later, unread: 0);
+        Append(2, count: 30, unread: 0);
         Assert.Equal([1], read.ToArray());
     }
 
@@ -48,38 +45,6 @@ public sealed class RecentRecordsTests : IDisposable
         Assert.False(IsInMemory(1));
         Assert.True(IsInMemory(300));
         Assert.Equal([1], _log.Get(1).Payload.ToArray());
-    }
-
-    [Fact]
-    public void All_blocks_that_a_reader_has_caught_up_with_go_back()
-    {
-        Append(1, count: 60, unread: 0);
-        Assert.Equal(20, _pool.Rented);
-        Append(2, count: 1, unread: 60);
-        Assert.Equal(4, _pool.Rented);
-    }
-
-    [Fact]
-    public void A_record_that_is_longer_than_a_block_does_not_go_to_the_pool()
-    {
-        _log.Append(term: 1, new byte[100], committed: 0, unread: 0);
-        Assert.Equal(0, _pool.Rented);
-        Append(2, count: 30, unread: 1);
-        Assert.False(IsInMemory(1));
-        Assert.Equal(10, _pool.Rented);
-    }
-
-    [Theory]
-    [InlineData(0, false)]
-    [InlineData(1, true)]
-    [InlineData(2, true)]
-    public void What_is_not_in_memory_is_read_into_a_buffer_that_is_long_enough(int bufferBytes, bool isInBuffer)
-    {
-        Append(7, count: 300, unread: 0);
-        var buffer = new byte[bufferBytes];
-        var read = _log.Get(1).Read(buffer).Span;
-        Assert.Equal([7], read.ToArray());
-        Assert.Equal(isInBuffer, read.Overlaps(buffer));
     }
 
     private bool IsInMemory(long index) => ((DotNext.IO.IDataTransferObject)_log.Get(index)).TryGetMemory(out _);

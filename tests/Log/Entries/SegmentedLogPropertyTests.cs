@@ -182,7 +182,7 @@ public sealed class SegmentedLogPropertyTests
             Crashes++;
         }
 
-        private SegmentedLog Open() => new(_directory, _first - 1, _firstTerm, static failure => Assert.Fail(failure.Message), SegmentBytes, blockBytes: 300, new SpoilingPool());
+        private SegmentedLog Open() => new(_directory, _first - 1, _firstTerm, static failure => Assert.Fail(failure.Message), SegmentBytes, blockBytes: 300);
 
         private void Compare()
         {

@@ -126,8 +126,8 @@ public sealed class RaftConnectionTests : IDisposable
         var sent = new RaftMessage(RaftRequest.Append, Term: 7, Index: 1234567890123, IndexTerm: 6, Committed: 1234567890000);
         var buffer = new ArrayBufferWriter<byte>();
         sent.Begin(buffer);
-        "first"u8.CopyTo(RaftMessage.Add(buffer, term: 6, payloadBytes: 5));
-        RaftMessage.Add(buffer, term: 7, payloadBytes: 0);
+        RaftMessage.Add(buffer, term: 6, "first"u8);
+        RaftMessage.Add(buffer, term: 7, ""u8);
         _near.Send(RaftMessage.End(buffer));
 
         Assert.True(_far.TryRead(out var frame));

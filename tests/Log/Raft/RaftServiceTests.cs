@@ -171,7 +171,7 @@ public sealed class RaftServiceTests : IAsyncLifetime
         var frame = new System.Buffers.ArrayBufferWriter<byte>();
         message.Begin(frame);
         if (entry is not null)
-            entry.CopyTo(RaftMessage.Add(frame, message.Term, entry.Length));
+            RaftMessage.Add(frame, message.Term, entry);
         return RaftMessage.End(frame).ToArray();
     }
 

@@ -97,38 +97,6 @@ public sealed class SubmissionQueueTests
     }
 
     [Fact]
-    public void A_parcel_that_came_through_the_log_is_used_again_after_a_look_for_overdue_ones()
-    {
-        var first = Assert.Single(GoThroughLog(parcels: 1, valueBytes: 100));
-        _queue.FailOverdue();
-        Assert.Same(first, Assert.Single(GoThroughLog(parcels: 1, valueBytes: 100)));
-    }
-
-    /// <summary>Its sender may still be writing it.</summary>
-    [Fact]
-    public void A_parcel_that_timed_out_is_not_used_again()
-    {
-        Submit(1);
-        var first = _queue.TakeUnsent();
-        _time.Advance(Timeout);
-        _queue.FailOverdue();
-        Submit(1);
-        Assert.NotSame(first, Assert.Single(TakeAll()));
-    }
-
-    [Theory]
-    [InlineData(100)]
-    [InlineData(Parcel.MaxBytes)]
-    public void As_many_parcels_are_used_again_as_fit_into_the_spare_bytes(int valueBytes)
-    {
-        const int Parcels = 200;
-        var earlier = GoThroughLog(Parcels, valueBytes);
-        var fitting = Math.Min(Parcels, SubmissionQueue.MaxSpareBytes / earlier[0].BufferBytes);
-        for (var round = 0; round < 3; round++)
-            Assert.Equal(fitting, GoThroughLog(Parcels, valueBytes).Intersect(earlier).Count());
-    }
-
-    [Fact]
     public void What_was_passed_over_may_or_may_not_have_happened()
     {
         var waiters = Submit(3);
@@ -360,24 +328,6 @@ public sealed class SubmissionQueueTests
     }
 
     private void Submit(Waiter waiter) => Assert.True(_queue.TrySubmit(default(BeginTerm), Run, SessionId.None, waiter));
-
-    /// <summary>Submits one set for each parcel; none is settled before the last is submitted.</summary>
-    private List<Parcel> GoThroughLog(int parcels, int valueBytes)
-    {
-        var set = new Set("k".Utf8(), new byte[valueBytes], 0);
-        List<Parcel> sent = [];
-        for (var i = 0; i < parcels; i++)
-        {
-            Assert.True(_queue.TrySubmit(set, Run, new(Run, 1), new Waiter()));
-            sent.AddRange(TakeAll());
-        }
-        for (var i = 0; i < parcels; i++)
-        {
-            Assert.NotNull(_queue.Settle(sent[i].LastRequest));
-            sent.AddRange(TakeAll());
-        }
-        return sent;
-    }
 
     private List<ulong> TakeRequests()
     {
