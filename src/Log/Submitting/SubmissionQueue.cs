@@ -127,27 +127,15 @@ internal sealed class SubmissionQueue
         lock (_gate)
         {
             maySendAgain = _window.SlideTo(request);
-            while (found is null && _parcels.First is { } node)
+            while (found is null && _parcels.First is { } node && node.Value.TrySettleFirst(request, out var settled))
             {
-                if (node.Value.TrySettleFirst(request, out var settled))
-                {
-                    Close(settled);
-                    if (settled.Request == request)
-                        found = settled.Waiter;
-                    else
-                        (passedOver ??= []).Add(settled.Waiter);
-                }
-                else if (node.Value is { IsSettled: true, IsSent: true })
-                {
-                    _parcels.RemoveFirst();
-                    // The last of it came through the log, so whoever sent it has long written all of it.
-                    if (_spares.Count < MaxSpares && node.Value.IsReusable)
-                        _spares.Push(node);
-                }
+                Close(settled);
+                if (settled.Request == request)
+                    found = settled.Waiter;
                 else
-                {
-                    break;
-                }
+                    (passedOver ??= []).Add(settled.Waiter);
+                if (node.Value is { IsSettled: true, IsSent: true })
+                    Retire(node);
             }
         }
         if (maySendAgain)
@@ -218,6 +206,14 @@ internal sealed class SubmissionQueue
         _parcels.AddLast(spare);
         _firstUnsent ??= spare;
         return spare;
+    }
+
+    /// <summary>For a parcel whose last command came through the log: whoever sent it has written all of it.</summary>
+    private void Retire(LinkedListNode<Parcel> node)
+    {
+        Remove(node);
+        if (_spares.Count < MaxSpares && node.Value.IsReusable)
+            _spares.Push(node);
     }
 
     private void Remove(LinkedListNode<Parcel> node)

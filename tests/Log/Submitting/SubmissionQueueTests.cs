@@ -97,6 +97,32 @@ public sealed class SubmissionQueueTests
     }
 
     [Fact]
+    public void A_parcel_that_came_through_the_log_is_used_again_after_a_look_for_overdue_ones()
+    {
+        Submit(2);
+        var first = _queue.TakeUnsent();
+        _queue.Settle(1);
+        _queue.Settle(2);
+        _queue.FailOverdue();
+        Submit(1);
+        var next = Assert.Single(TakeAll());
+        Assert.Same(first, next);
+        Assert.Equal([3UL], Sent.RequestsIn(next));
+    }
+
+    /// <summary>Its sender may still be writing it.</summary>
+    [Fact]
+    public void A_parcel_that_timed_out_is_not_used_again()
+    {
+        Submit(1);
+        var first = _queue.TakeUnsent();
+        _time.Advance(Timeout);
+        _queue.FailOverdue();
+        Submit(1);
+        Assert.NotSame(first, Assert.Single(TakeAll()));
+    }
+
+    [Fact]
     public void What_was_passed_over_may_or_may_not_have_happened()
     {
         var waiters = Submit(3);
