@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using AdvoCache.Host.Passwords;
 using AdvoCache.Log;
@@ -102,12 +101,12 @@ public sealed class PasswordWorkersTests : IDisposable
     {
         if (!OperatingSystem.IsLinux())
             return;
-        var ordinary = NicenessOf("/proc/self");
+        var ordinary = ThreadStat.In("/proc/self")?.Niceness;
         Node(ClusterSecret);
         await Eventually.Until("they are nicer than others", () =>
         {
-            var threads = Directory.GetDirectories("/proc/self/task").Where(static thread => TextOf(thread, "comm") == "passwords\n").ToArray();
-            return threads.Length >= int.Max(1, Environment.ProcessorCount / 2) && threads.All(thread => NicenessOf(thread) > ordinary);
+            var threads = ThreadStat.AllOf(Environment.ProcessId).Where(static thread => thread.Name == "passwords").ToArray();
+            return threads.Length >= int.Max(1, Environment.ProcessorCount / 2) && threads.All(thread => thread.Niceness > ordinary);
         });
     }
 
@@ -123,22 +122,5 @@ public sealed class PasswordWorkersTests : IDisposable
         var hash = await node.HashAsync("sheet"u8.ToArray(), password);
         Assert.NotNull(hash);
         return hash;
-    }
-
-    /// <summary>The 19th field; the second is the name, in brackets.</summary>
-    private static int NicenessOf(string thread)
-        => TextOf(thread, "stat") is { Length: > 0 } stat ? int.Parse(stat[(stat.LastIndexOf(')') + 2)..].Split(' ')[16], CultureInfo.InvariantCulture) : int.MaxValue;
-
-    private static string TextOf(string thread, string file)
-    {
-        try
-        {
-            return File.ReadAllText(Path.Combine(thread, file));
-        }
-        catch (IOException)
-        {
-            // It has just ended.
-            return "";
-        }
     }
 }

@@ -1,4 +1,4 @@
-using System.Globalization;
+using AdvoCache.Tests.Support;
 
 namespace AdvoCache.Tests.Log.Polling;
 
@@ -9,9 +9,6 @@ internal sealed class ScheduledThread
     internal const int Batch = 3;
 
     private const string OwnFolder = "/proc/thread-self";
-
-    /// <summary>Among the fields of proc_pid_stat(5) behind the thread's name.</summary>
-    private const int PolicyAt = 38;
 
     private volatile string? _folder;
 
@@ -24,16 +21,14 @@ internal sealed class ScheduledThread
         CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default).WaitAsync(TimeSpan.FromSeconds(30));
 
     /// <summary>That of the calling thread.</summary>
-    internal static int OwnPolicy => PolicyIn(OwnFolder);
+    internal static int? OwnPolicy => ThreadStat.In(OwnFolder)?.Policy;
 
     internal Task Done { get; }
 
-    /// <summary>None before it has begun.</summary>
-    internal int? Policy => _folder is { } folder ? PolicyIn(folder) : null;
+    /// <summary>None unless it is there.</summary>
+    internal int? Policy => Stat?.Policy;
 
-    internal bool Sleeps => _folder is { } folder && Fields(folder)[0] == "S";
+    internal bool Sleeps => Stat?.State == 'S';
 
-    private static int PolicyIn(string folder) => int.Parse(Fields(folder)[PolicyAt], CultureInfo.InvariantCulture);
-
-    private static string[] Fields(string folder) => File.ReadAllText(Path.Combine(folder, "stat")).Split(") ")[^1].Split(' ');
+    private ThreadStat? Stat => _folder is { } folder ? ThreadStat.In(folder) : null;
 }
