@@ -78,7 +78,11 @@ public sealed partial class CacheNode : IAsyncDisposable
         Clock = new(time);
         _submissions = new(time, options.RequestTimeout);
         _volume = new(options.DataDirectory, time, _logger);
-        var retention = new LogRetention(name => Leading is { } led ? _raft?.Replication.Matched(name, led.Term) : null, RoomBytes, _logger);
+        var retention = new LogRetention(
+            name => Leading is { } led ? _raft?.Replication.Matched(name, led.Term) : null,
+            entry => Leading is { } led && _raft?.Replication.AnyLags(led.Term, entry) is true,
+            RoomBytes,
+            _logger);
         var distance = new SnapshotDistance(options.SnapshotLogBytes) { RoomBytes = RoomBytes };
         _snapshots = new(Path.Combine(options.DataDirectory, SnapshotStore.Folder), distance, _logger)
         {

@@ -3,16 +3,20 @@ using Microsoft.Extensions.Logging;
 namespace AdvoCache.Log;
 
 /// <summary>
-/// Knows the nodes that this leader has sent its state, until they have caught up. They need the log behind that state: if it goes while they fetch and load, they have to begin
-/// anew, and under a steady load for ever (docs/adr/0086). Thread-safe.
+/// Says whether other nodes still need this leader's log. Those that were sent its state do until they have caught up: otherwise they begin anew, and under a steady load for
+/// ever (docs/adr/0086). A follower that lags does for a shorter while: it would have to be sent the state, which ends its clients' connections (docs/adr/0127). Thread-safe.
 /// </summary>
 /// <param name="matchIndex">The last entry that a node is known to have, or -1; null if this node does not lead.</param>
+/// <param name="lags">Whether a node that follows this one has yet to get an entry, and can get it from the log.</param>
 /// <param name="roomBytes">What the log may take beyond what it has.</param>
 /// <param name="logger">Is told of a node that is given up.</param>
-internal sealed class LogRetention(Func<string, long?> matchIndex, Func<long> roomBytes, ILogger logger)
+internal sealed class LogRetention(Func<string, long?> matchIndex, Func<long, bool> lags, Func<long> roomBytes, ILogger logger)
 {
     /// <summary>The log behind the newest snapshot grows to at most so many times the usual distance between two.</summary>
     internal const int MaxDistances = 4;
+
+    /// <summary>The same for a follower that lags: no snapshot is put off for it.</summary>
+    internal const int MaxDistancesOfLag = 1;
 
     private readonly Lock _gate = new();
 
@@ -35,7 +39,7 @@ internal sealed class LogRetention(Func<string, long?> matchIndex, Func<long> ro
     {
         lock (_gate)
         {
-            var keeps = false;
+            var keeps = HasRoom(MaxDistancesOfLag) && lags(entry);
             foreach (var (node, sent) in _sent)
             {
                 var matched = matchIndex(node);
@@ -44,7 +48,7 @@ internal sealed class LogRetention(Func<string, long?> matchIndex, Func<long> ro
                     _sent.Remove(node);
                 else if (matched >= entry || sent >= entry)
                     continue;
-                else if (distancesSince < MaxDistances && bytesSince < roomBytes())
+                else if (HasRoom(MaxDistances))
                     keeps = true;
                 else
                     GiveUp(node, bytesSince);
@@ -53,6 +57,8 @@ internal sealed class LogRetention(Func<string, long?> matchIndex, Func<long> ro
                 _keptEntry = entry;
             return keeps;
         }
+
+        bool HasRoom(int maxDistances) => distancesSince < maxDistances && bytesSince < roomBytes();
     }
 
     private void GiveUp(string node, long bytesSince)

@@ -11,10 +11,11 @@ public sealed class LogRetentionTests
     private readonly Dictionary<string, long?> _matched = new() { ["n2"] = -1, ["n3"] = -1 };
     private readonly LineLog _lines = new();
     private readonly LogRetention _retention;
+    private long _slowestFollower = long.MaxValue;
 
     public LogRetentionTests()
     {
-        _retention = new(node => _matched[node], static () => RoomBytes, _lines);
+        _retention = new(node => _matched[node], entry => _slowestFollower < entry, static () => RoomBytes, _lines);
         _retention.Sending("n2", 10);
     }
 
@@ -67,6 +68,26 @@ public sealed class LogRetentionTests
         Assert.False(_retention.Keeps(20, bytes, distances));
         Assert.False(Keeps(30));
         Assert.Equal([NotCaughtUp], _lines.Ids);
+    }
+
+    [Fact]
+    public void A_snapshot_waits_until_a_follower_that_lags_has_its_entry()
+    {
+        _slowestFollower = 9;
+        Assert.True(Keeps(10));
+        _slowestFollower = 10;
+        Assert.False(Keeps(10));
+    }
+
+    [Theory]
+    [InlineData(RoomBytes, 0)]
+    [InlineData(0, 1)]
+    public void It_waits_for_that_follower_only_while_there_is_room_and_the_next_is_not_due(long bytes, double distances)
+    {
+        _slowestFollower = 9;
+        Assert.True(_retention.Keeps(10, RoomBytes - 1, 0.99));
+        Assert.False(_retention.Keeps(10, bytes, distances));
+        Assert.Empty(_lines.Ids);
     }
 
     private bool Keeps(long entry) => _retention.Keeps(entry, bytesSince: 0, distancesSince: 0);

@@ -187,7 +187,7 @@ public sealed class SnapshotStoreTests : IDisposable
     public async Task While_the_log_is_kept_for_a_node_no_snapshot_is_shown_or_taken()
     {
         const int Between = 100_000;
-        var retention = new LogRetention(static _ => -1, static () => long.MaxValue, Quiet.Logger);
+        var retention = new LogRetention(static _ => -1, static _ => false, static () => long.MaxValue, Quiet.Logger);
         var snapshots = new SnapshotStore(_folder.Path, new(Between), Quiet.Logger) { Retention = retention };
         var (state, entry) = (State(1), 0);
         retention.Sending("n2", entry);
@@ -211,7 +211,7 @@ public sealed class SnapshotStoreTests : IDisposable
     public async Task The_log_that_is_kept_for_a_node_grows_with_the_expansion_factor()
     {
         var stateBytes = (int)(await Taken((0, State(1)))).Latest!.FileBytes; // just taken
-        var retention = new LogRetention(static _ => -1, static () => long.MaxValue, Quiet.Logger);
+        var retention = new LogRetention(static _ => -1, static _ => false, static () => long.MaxValue, Quiet.Logger);
         var snapshots = new SnapshotStore(_folder.Path, new(leastBytes: stateBytes), Quiet.Logger) { Retention = retention };
         var state = State(1);
         retention.Sending("n2", 0);
