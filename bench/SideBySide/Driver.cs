@@ -41,7 +41,7 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
     ];
 
     /// <summary>Works that start what they measure themselves.</summary>
-    private static readonly string[] OwnSystems = ["alone", "fresh", "memory", "growth", "large", "dropped", "sheets", "follow"];
+    private static readonly string[] OwnSystems = ["alone", "fresh", "memory", "growth", "large", "dropped", "held", "sheets", "follow"];
 
     private readonly Results _results = new();
     private readonly Meter _meter = new(TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(parsed.GetValue(options.Seconds)));
@@ -137,6 +137,8 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
             await MeasureLargeSheetAsync();
         if (works.Contains("dropped"))
             await EachBuildAsync(Roomy, DroppedSheetsWork.MeasureAsync);
+        if (works.Contains("held"))
+            await EachBuildAsync(Spread, HeldFollowerWork.MeasureAsync);
         if (works.Contains("sheets"))
             await MeasureManySheetsAsync();
         if (works.Contains("follow"))
@@ -174,11 +176,13 @@ internal sealed class Driver(DriverOptions options, ParseResult parsed)
     private async Task MeasureManySheetsAsync()
     {
         foreach (var work in ManySheetsWork.All.Where(work => IsWanted(work.Name)))
-            await EachBuildAsync((name, program) => new(name, program, 3, Placement.Spread, Scratch), work.MeasureAsync);
+            await EachBuildAsync(Spread, work.MeasureAsync);
     }
 
     private Task EachBuildAsync(Func<string, string, AdvoCacheTarget> cluster, Func<AdvoCacheTarget, Results, Task> measure)
         => OneAtATimeAsync(cluster, target => target is AdvoCacheTarget build ? measure(build, _results) : Task.CompletedTask);
+
+    private AdvoCacheTarget Spread(string name, string program) => new(name, program, 3, Placement.Spread, Scratch);
 
     /// <summary>Three nodes that keep a million entries in a sheet.</summary>
     private AdvoCacheTarget Roomy(string name, string program) => new(name, program, 3, Placement.Leader, Scratch)

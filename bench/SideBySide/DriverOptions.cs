@@ -7,7 +7,7 @@ internal sealed class DriverOptions
 {
     internal Option<string[]> Works { get; } = new("--works")
     {
-        Description = "Which works: requests, more, objects, fanout, bursts, interleaved, alone, fresh, half, crowded, deep, busy, sparse, failover, disk, memory, open, garbage, growth, large, dropped, sheets, follow, libraries. More than one: several times.",
+        Description = "Which works: requests, more, objects, fanout, bursts, interleaved, alone, fresh, half, crowded, deep, busy, sparse, failover, disk, memory, open, garbage, growth, large, dropped, held, sheets, follow, libraries. More than one: several times.",
         DefaultValueFactory = static _ => ["requests", "more", "objects", "fanout", "interleaved", "alone", "fresh", "half", "crowded", "busy", "disk", "open", "garbage", "memory", "failover"],
         AllowMultipleArgumentsPerToken = true,
     };

@@ -15,23 +15,50 @@ public sealed class LaggingFollowerTests
     [Fact]
     public async Task A_follower_that_lags_goes_on_from_the_log_and_keeps_its_clients()
     {
-        // The leader has patience with a silent follower for two election timeouts.
-        await using var cluster = await TestCluster.Start(3, NodeSettings.With(("ADVO_SNAPSHOT_LOG_BYTES", "33554432"), ("ADVO_ELECTION_TIMEOUT_MS", "5000")));
+        await using var cluster = await Start();
         var leader = await cluster.WaitForLeader();
         var follower = cluster.Nodes.First(node => node != leader);
         await using var writer = await TestClient.Open(leader, "busy", Password);
         await using var client = await TestClient.Open(follower, "quiet", Password);
 
         follower.Pause();
-        while (Directory.GetFiles(Path.Combine(leader.DataDirectory, "snapshots"), "*.snapshot") is [])
-            await Write();
-        for (var i = 0; i < SetsBehindSnapshot; i++)
-            await Write();
+        await WriteBehindNextSnapshot(writer, leader);
         follower.Resume();
 
         await cluster.WaitUntilCaughtUp(follower);
         Assert.DoesNotContain("Installed the leader's snapshot", follower.Output, StringComparison.Ordinal);
         Assert.True((await client.Set("k", 1)).Succeeded());
+    }
+
+    [Fact]
+    public async Task Nothing_is_kept_for_one_that_has_fallen_off_the_log()
+    {
+        await using var cluster = await Start();
+        var leader = await cluster.WaitForLeader();
+        await using var writer = await TestClient.Open(leader, "busy", Password);
+
+        cluster.Nodes.First(node => node != leader).Pause();
+        var first = await WriteBehindNextSnapshot(writer, leader);
+        await WriteBehindNextSnapshot(writer, leader);
+
+        await Eventually.Until("the log has let go of the first snapshot", () => !File.Exists(first));
+    }
+
+    /// <summary>The leader has patience with a silent follower for two election timeouts.</summary>
+    private static Task<TestCluster> Start() => TestCluster.Start(3, NodeSettings.With(("ADVO_SNAPSHOT_LOG_BYTES", "33554432"), ("ADVO_ELECTION_TIMEOUT_MS", "5000")));
+
+    /// <summary>Answers the path of that snapshot.</summary>
+    private static async Task<string> WriteBehindNextSnapshot(TestClient writer, NodeProcess leader)
+    {
+        var before = Newest();
+        while (Newest() == before)
+            await Write();
+        var taken = Newest()!;
+        for (var i = 0; i < SetsBehindSnapshot; i++)
+            await Write();
+        return taken;
+
+        string? Newest() => Directory.GetFiles(Path.Combine(leader.DataDirectory, "snapshots"), "*.snapshot").Max(StringComparer.Ordinal);
 
         async Task Write() => Assert.True((await writer.Set("k", Value)).Succeeded());
     }

@@ -41,6 +41,15 @@ internal abstract class ClusterTarget(string name, int nodes, string scratch) : 
         await UntilReadyAsync();
     }
 
+    /// <summary>Has a node that does not lead stand still for so long.</summary>
+    internal void HoldFollower(TimeSpan time)
+    {
+        var follower = Servers[(Leader + 1) % nodes];
+        follower.Freeze();
+        Thread.Sleep(time);
+        follower.Thaw();
+    }
+
     protected int PortOf(int node) => _ports[node % nodes];
 
     protected int PeerPortOf(int node) => _ports[nodes + node];

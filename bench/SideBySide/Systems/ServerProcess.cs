@@ -63,6 +63,8 @@ internal sealed class ServerProcess : IDisposable
         SpinWait.SpinUntil(() => Tests.Support.Signals.IsStopped(Id));
     }
 
+    internal void Thaw() => Tests.Support.Signals.Send(Id, Tests.Support.Signals.Continue);
+
     internal void Kill()
     {
         _process.Kill();

@@ -98,13 +98,12 @@ internal sealed class Replication(RaftNode raft, DurableLog log)
     /// <summary>The last entry that the member of that name has, if it follows in that term; otherwise -1.</summary>
     internal long Matched(string name, long term) => Find(raft.Others, name)?.Session?.Matched(term) ?? -1;
 
-    /// <summary>Whether a member that follows in that term lacks an entry, and the log still has all that it lacks.</summary>
+    /// <summary>Whether a member that follows in that term lacks an entry. One for which the log begins too late ceases to follow with the next message that it is to be sent.</summary>
     internal bool AnyLags(long term, long index)
     {
-        var beforeFirst = log.FirstEntryIndex - 1;
         foreach (var member in raft.Others)
         {
-            if (member.Session?.Matched(term) is { } matched && matched >= beforeFirst && matched < index)
+            if (member.Session?.Matched(term) is >= 0 and var matched && matched < index)
                 return true;
         }
         return false;

@@ -7,7 +7,7 @@ namespace AdvoCache.Log;
 /// ever (docs/adr/0086). A follower that lags does for a shorter while: it would have to be sent the state, which ends its clients' connections (docs/adr/0127). Thread-safe.
 /// </summary>
 /// <param name="matchIndex">The last entry that a node is known to have, or -1; null if this node does not lead.</param>
-/// <param name="lags">Whether a node that follows this one has yet to get an entry, and can get it from the log.</param>
+/// <param name="lags">Whether a node that follows this one has yet to get an entry.</param>
 /// <param name="roomBytes">What the log may take beyond what it has.</param>
 /// <param name="logger">Is told of a node that is given up.</param>
 internal sealed class LogRetention(Func<string, long?> matchIndex, Func<long, bool> lags, Func<long> roomBytes, ILogger logger)
