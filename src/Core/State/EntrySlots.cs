@@ -6,7 +6,7 @@ namespace AdvoCache.Core;
 internal sealed class EntrySlots : SlotBlocks<EntrySlot>
 {
     /// <summary>Null for none. One that is through goes at the next change or copy.</summary>
-    private List<SlotsCopy>? _copies;
+    private List<ICopyUnderWay>? _copies;
 
     internal new ref readonly EntrySlot this[int slot] => ref base[slot];
 
@@ -23,23 +23,38 @@ internal sealed class EntrySlots : SlotBlocks<EntrySlot>
     internal SlotsCopy BeginCopy(IBlockStore into)
     {
         var copy = new SlotsCopy(Blocks(), Count, into);
-        ForgetCopiesThatAreThrough();
-        (_copies ??= []).Add(copy);
+        TellOfChanges(copy);
         return copy;
     }
 
-    [MethodImpl(MethodImplOptions.NoInlining)]
-    private void SaveFor(List<SlotsCopy> copies, int slot)
+    /// <summary>From now on, until it is through.</summary>
+    internal void TellOfChanges(ICopyUnderWay copy)
     {
-        foreach (var copy in copies)
-            copy.Save(slot, this[slot]);
         ForgetCopiesThatAreThrough();
+        (_copies ??= []).Add(copy);
     }
 
-    private void ForgetCopiesThatAreThrough()
+    internal void ForgetCopiesThatAreThrough()
     {
         _copies?.RemoveAll(static copy => copy.IsThrough);
         if (_copies is [])
             _copies = null;
     }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private void SaveFor(List<ICopyUnderWay> copies, int slot)
+    {
+        foreach (var copy in copies)
+            copy.Save(slot, this[slot]);
+        ForgetCopiesThatAreThrough();
+    }
+}
+
+/// <summary>A copy of slots as they were when it began, which is made while they change.</summary>
+internal interface ICopyUnderWay
+{
+    bool IsThrough { get; }
+
+    /// <summary>For the applier, before it changes a slot.</summary>
+    void Save(int slot, in EntrySlot before);
 }

@@ -61,6 +61,9 @@ public sealed class LruMap : IEntrySlots
 
     internal int SlotCount => _slots.Count;
 
+    /// <summary>Others after <see cref="Shrink"/>.</summary>
+    internal EntrySlots Slots => _slots;
+
     /// <summary>Whether so many slots are free that a look at each costs more time or memory than following the order of use.</summary>
     public bool IsSparse => Count < SlotCount / SparseSlotsPerEntry;
 

@@ -10,14 +10,14 @@ namespace AdvoCache.Core;
 /// <param name="live">The blocks that the slots lie in.</param>
 /// <param name="count">Of the slots; those that are added later are no part of it.</param>
 /// <param name="into">Takes no other blocks during <see cref="Copy"/>.</param>
-internal sealed class SlotsCopy(ReadOnlyMemory<EntrySlot>[] live, int count, IBlockStore into)
+internal sealed class SlotsCopy(ReadOnlyMemory<EntrySlot>[] live, int count, IBlockStore into) : ICopyUnderWay
 {
     /// <summary>The slots before this one need not be saved.</summary>
     private volatile int _copied;
     private UndoLog? _undo;
     private int _firstBlock;
 
-    internal bool IsThrough => _copied == count;
+    public bool IsThrough => _copied == count;
 
     /// <summary>As it was, after <see cref="Undo"/>.</summary>
     internal ref EntrySlot this[int slot]
@@ -29,8 +29,7 @@ internal sealed class SlotsCopy(ReadOnlyMemory<EntrySlot>[] live, int count, IBl
         }
     }
 
-    /// <summary>For the applier, before it changes a slot.</summary>
-    internal void Save(int slot, in EntrySlot before)
+    public void Save(int slot, in EntrySlot before)
     {
         if (slot >= _copied && slot < count)
             (_undo ??= new(count)).AddOnce(slot, before);

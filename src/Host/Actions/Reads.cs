@@ -143,7 +143,8 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
             {
                 if (store.Expiry.NextDue <= work.Now && store.Now < work.Now)
                     return (next, true);
-                var content = batch[next].WithTtl ? new(new(sheet, store, work.Now)) : connection.Services.Contents.Of(sheet, store, inOrder: true);
+                var contents = connection.Services.Contents;
+                var content = batch[next].WithTtl ? new(contents.Unshared(sheet, store, work.Now)) : contents.Of(sheet, store, inOrder: true);
                 connection.Outbox.Deferred(new DumpMessage(content, store.Index, batch.Id(next).ToArray(), connection.Over), content.Bytes);
                 connection.Services.Broadcaster.ToldIndex(connection);
             }

@@ -41,7 +41,7 @@ internal static class Replicas
             connection.IsReplica = true;
             connection.Node.Read(connection, static (store, replica) =>
             {
-                var sheets = store.SheetsInOrder().Select(sheet => (sheet.Name, new SheetContent(sheet, store))).ToArray();
+                var sheets = store.SheetsInOrder().Select(sheet => (sheet.Name, replica.Services.Contents.Unshared(sheet, store))).ToArray();
                 replica.Outbox.Deferred(new FullStateMessage(sheets, store.Index.Value), sheets.Sum(static sheet => sheet.Item2.Bytes));
                 replica.Services.Broadcaster.AttachReplica(replica);
                 return true;
@@ -53,6 +53,8 @@ internal static class Replicas
     private sealed class FullStateMessage((byte[] Name, SheetContent Content)[] sheets, long index) : IDeferredMessage
     {
         private int _next = -1;
+
+        public Task Ready => Task.WhenAll(sheets.Select(static sheet => sheet.Content.Ready));
 
         public bool WritePart(ArrayBufferWriter<byte> output)
         {

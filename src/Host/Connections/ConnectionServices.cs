@@ -26,6 +26,7 @@ internal sealed class ConnectionServices
         OutboxLimits = new(settings.OutboxLimitBytes, Math.Max(settings.OutboxLimitBytes, settings.MaxDataBytes / 4));
         LargeMessages = new(Math.Max(settings.MaxMessageBytes, settings.MaxDataBytes / 4), TimeProvider.System);
         MessagesAside = new(Math.Max(settings.MaxMessageBytes, settings.MaxDataBytes / 8), TimeProvider.System);
+        Contents = new(entries => node.Read(entries, static (_, lent) => lent.CopyNext()), TimeProvider.System);
         Reads = new(node, broadcaster.Uses);
     }
 
@@ -50,7 +51,7 @@ internal sealed class ConnectionServices
     /// <summary>For what clients send. Not those of <see cref="Writers"/>: a buffer that has held a request is never written to a socket.</summary>
     internal PartBuffers MessageBuffers { get; } = new();
 
-    internal SheetContents Contents { get; } = new(TimeProvider.System);
+    internal SheetContents Contents { get; }
 
     internal PasswordWorkers Passwords { get; }
 

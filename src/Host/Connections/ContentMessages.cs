@@ -22,6 +22,10 @@ internal abstract class ContentMessage : IDeferredMessage
         _releaseWhenOver = over.Register(content.Release);
     }
 
+    public Task Ready => _content.Ready;
+
+    protected int Count => _content.Count;
+
     public bool WritePart(ArrayBufferWriter<byte> output)
     {
         output.GetSpan((int)Math.Min(_content.Bytes, UsualPartBytes));
@@ -51,9 +55,7 @@ internal sealed class SheetStateMessage(EncodedContent content, LogIndex index, 
 /// <summary>The reply to <c>dump</c>.</summary>
 internal sealed class DumpMessage(EncodedContent content, LogIndex index, byte[] id, CancellationToken over) : ContentMessage(content, over)
 {
-    private readonly int _count = content.Count;
-
     protected override void Begin(ArrayBufferWriter<byte> output) => Messages.BeginDump(output);
 
-    protected override void End(ArrayBufferWriter<byte> output) => Messages.EndDump(output, _count, index.Value, id);
+    protected override void End(ArrayBufferWriter<byte> output) => Messages.EndDump(output, Count, index.Value, id);
 }

@@ -15,6 +15,9 @@ internal sealed class EncodedContent(SheetContent source, Action? released = nul
     private bool _isWhole;
     private int _holders = 1;
 
+    /// <inheritdoc cref="SheetContent.Ready"/>
+    internal Task Ready => source.Ready;
+
     internal int Count => source.Count;
 
     /// <summary>About how large it is.</summary>

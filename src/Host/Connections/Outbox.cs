@@ -427,6 +427,7 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
     /// <summary>In one frame if it is short, else in parts, so that not all of it has to be in memory.</summary>
     private async Task WriteDeferredAsync(IDeferredMessage message)
     {
+        await message.Ready;
         var header = new byte[MaxHeaderBytes];
         var part = writers.Parts.Get();
         for (bool isFirst = true, isLast = false; !isLast; isFirst = false)

@@ -16,15 +16,19 @@ internal sealed class SheetContent
     private LiveEntries.Cursor _cursor;
     private LongValue? _unfinished;
 
-    /// <param name="sheet">Of the store.</param>
-    /// <param name="store">As it is now.</param>
+    /// <param name="entries">Of the sheet.</param>
+    /// <param name="ready">Ends when those are complete.</param>
     /// <param name="livesFrom">The moment from which to tell how long each entry lives on; null: that is not asked for.</param>
-    internal SheetContent(Sheet sheet, SheetStore store, Moment? livesFrom = null)
-        : this(new LiveEntries(sheet, store, withEnds: livesFrom is not null), new Readers(), livesFrom)
+    internal SheetContent(LiveEntries entries, Task ready, Moment? livesFrom)
+        : this(entries, ready, new Readers(), livesFrom)
     {
     }
 
-    private SheetContent(LiveEntries entries, Readers readers, Moment? livesFrom) => (_entries, _readers, _livesFrom, _cursor) = (entries, readers, livesFrom, entries.Start);
+    private SheetContent(LiveEntries entries, Task ready, Readers readers, Moment? livesFrom)
+        => (_entries, Ready, _readers, _livesFrom, _cursor) = (entries, ready, readers, livesFrom, entries.Start);
+
+    /// <summary>Before this has ended, it can be neither counted nor written.</summary>
+    internal Task Ready { get; }
 
     internal int Count => _entries.Count;
 
@@ -32,12 +36,12 @@ internal sealed class SheetContent
     internal long Bytes => _entries.Bytes;
 
     /// <summary>Whether nothing was written yet.</summary>
-    internal bool IsAtStart => _cursor.Left == Count;
+    internal bool IsAtStart => _cursor.Taken == 0;
 
-    private bool HasMore => _cursor.Left > 0 || _unfinished is not null;
+    private bool HasMore => _cursor.Taken < Count || _unfinished is not null;
 
     /// <summary>The same from its start, out of the same loan; null if that is returned. For any thread.</summary>
-    internal SheetContent? Again() => _readers.TryJoin() ? new(_entries, _readers, _livesFrom) : null;
+    internal SheetContent? Again() => _readers.TryJoin() ? new(_entries, Ready, _readers, _livesFrom) : null;
 
     /// <summary>Writes the next members until a part is full; answers whether others are left. When none are, it cannot be used any more.</summary>
     internal bool WriteMembers(ArrayBufferWriter<byte> output)

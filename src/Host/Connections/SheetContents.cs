@@ -7,7 +7,9 @@ namespace AdvoCache.Host.Connections;
 /// The contents of sheets that were asked for lately: as long as a sheet does not change, all who open it get the same bytes, encoded once. So a
 /// thousand clients that come back together cost one encoding. To be used under the store's gate.
 /// </summary>
-internal sealed class SheetContents(TimeProvider time)
+/// <param name="copyNext">Calls <see cref="LiveEntries.CopyNext"/> under that gate.</param>
+/// <param name="time">Tells when to give up what is not wanted.</param>
+internal sealed class SheetContents(Func<LiveEntries, bool> copyNext, TimeProvider time)
 {
     /// <summary>Nobody asked for it for this long, and it is given up; twice as long at most.</summary>
     internal static readonly TimeSpan KeptFor = TimeSpan.FromSeconds(5);
@@ -15,7 +17,11 @@ internal sealed class SheetContents(TimeProvider time)
     /// <summary>Over this, contents are encoded for each who asks, out of one loan. One that is out of date counts as long as somebody reads it (docs/adr/0109).</summary>
     internal const long MaxBytes = 64 * 1024 * 1024;
 
+    /// <summary>Of large sheets. Each is work for the applier at every change, and goes on if its reader has left; so one more is made at once, while the applier waits.</summary>
+    internal const int MaxCopiesUnderWay = 4;
+
     private readonly Dictionary<SheetNumber, Kept> _latest = [];
+    private int _copiesUnderWay;
     private long _bytes;
 
     /// <summary>What the sheet holds now.</summary>
@@ -33,11 +39,23 @@ internal sealed class SheetContents(TimeProvider time)
                 return content;
             Forget(sheet.Number, kept);
         }
-        var source = new SheetContent(sheet, store);
+        var source = Unshared(sheet, store);
         if (!isSettled)
             return new(source);
         _latest.Add(sheet.Number, kept = new(sheet, source));
         return ShareIfRoom(kept, source);
+    }
+
+    /// <summary>What the sheet holds now, for one reader.</summary>
+    /// <param name="sheet">Of the store.</param>
+    /// <param name="store">As it is now.</param>
+    /// <param name="livesFrom">The moment from which to tell how long each entry lives on; null: that is not asked for.</param>
+    internal SheetContent Unshared(Sheet sheet, SheetStore store, Moment? livesFrom = null)
+    {
+        var entries = new LiveEntries(sheet, store, withEnds: livesFrom is not null);
+        while (!entries.IsComplete && Volatile.Read(ref _copiesUnderWay) >= MaxCopiesUnderWay)
+            entries.CopyNext();
+        return new(entries, entries.IsComplete ? Task.CompletedTask : CompleteAsync(entries), livesFrom);
     }
 
     /// <summary>Gives up, until it is cancelled, what nobody asks for any more.</summary>
@@ -58,6 +76,15 @@ internal sealed class SheetContents(TimeProvider time)
             kept.IsWanted = false;
         }
         return _latest.Count;
+    }
+
+    private async Task CompleteAsync(LiveEntries entries)
+    {
+        Interlocked.Increment(ref _copiesUnderWay);
+        do
+            await Task.Yield();
+        while (copyNext(entries));
+        Interlocked.Decrement(ref _copiesUnderWay);
     }
 
     private EncodedContent? Again(Kept kept) => kept.Source.Again() is { } source ? ShareIfRoom(kept, source) : null;

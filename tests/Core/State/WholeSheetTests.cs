@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AdvoCache.Core;
 using static AdvoCache.Tests.Core.Scene;
 
@@ -6,6 +7,8 @@ namespace AdvoCache.Tests.Core.State;
 /// <summary>What looks at a sheet in the order of its memory finds what a plain walk in the order of use does.</summary>
 public sealed class WholeSheetTests
 {
+    private const int ThreeSteps = LiveEntries.SlotsPerStep * 5 / 2;
+
     /// <summary>How many keys the sheet has had, and how many are left: full ones, those with gaps, sparse ones.</summary>
     public static TheoryData<int, int> Sheets { get; } = new() { { 0, 0 }, { 1, 0 }, { 1, 1 }, { 257, 257 }, { 3000, 3000 }, { 3000, 1000 }, { 3000, 200 }, { 3000, 0 } };
 
@@ -50,26 +53,74 @@ public sealed class WholeSheetTests
         var scene = Shuffled(had, left);
         // Half of them have ended and are still there.
         scene.Store.Now = new(5);
-        List<(string, string, Moment)> expected = [];
-        foreach (var entry in scene.Sheet.Entries.HottestFirst)
-        {
-            if (entry.ExpiresAt > scene.Store.Now)
-                expected.Add((entry.Key.Plain(), entry.Value.Plain(), entry.ExpiresAt));
-        }
+        var expected = WalkLive(scene);
 
         var live = new LiveEntries(scene.Sheet, scene.Store, withEnds: true);
         for (var key = 0; key < had; key++)
             scene.When(Order.Set($"k{key}", "0"), Ann);
         scene.When(Order.DeleteByPrefix(""), Ann);
 
-        List<(string, string, Moment)> read = [];
-        for (var cursor = live.Start; cursor.Left > 0;)
+        Assert.Equal(expected, Read(live));
+    }
+
+    [Theory]
+    [InlineData("nothing")]
+    [InlineData("sets")]
+    [InlineData("ends")]
+    [InlineData("deletes")]
+    [InlineData("a sweep")]
+    [InlineData("shrinking")]
+    public void A_large_sheet_may_change_between_the_steps_in_which_its_links_are_copied(string by)
+    {
+        var (scene, random) = (Shuffled(had: ThreeSteps, left: ThreeSteps * 3 / 4), new Random(1));
+        scene.Store.Now = new(2);
+        List<(LiveEntries Live, List<(string, string, Moment)> Expected)> readers = [];
+
+        // Each begins a step behind the one before.
+        for (var step = 0; step < 4; step++)
         {
-            var (content, end) = live.Read(ref cursor);
-            read.Add((content.Key.Plain(), content.Value.Plain(), end));
+            readers.ForEach(static reader => reader.Live.CopyNext());
+            if (step < 2)
+                readers.Add((new(scene.Sheet, scene.Store, withEnds: true), WalkLive(scene)));
+            Change(step);
         }
-        live.Return();
-        Assert.Equal(expected, read);
+
+        Assert.All(readers, static reader => Assert.Equal(reader.Expected, Read(reader.Live)));
+
+        void Change(int step)
+        {
+            if (by is "ends")
+                scene.At(4 + step);
+            if (by is "deletes" or "shrinking")
+                scene.When(Order.DeleteByPrefix($"k{step + 1}1"), Ann);
+            if (by is "a sweep")
+                scene.When(Order.DeleteByPrefix($"k{step + 1}"), Ann);
+            if (by is "shrinking")
+                scene.When(new ShrinkSheet(scene.Sheet.Number));
+            for (var sets = 0; sets < (by is "nothing" ? 0 : ThreeSteps / 2); sets++)
+                scene.When(Order.Set($"k{random.Next(2 * ThreeSteps)}", $"{step}"), Ann);
+        }
+    }
+
+    [Fact]
+    public void A_large_sheet_is_not_read_before_the_last_step_and_keeps_nothing_of_it_afterwards()
+    {
+        var scene = Shuffled(had: ThreeSteps, left: ThreeSteps);
+        var live = CopyAndBreakOff();
+        GC.Collect();
+        Assert.False(live.IsAlive);
+        GC.KeepAlive(scene);
+
+        [MethodImpl(MethodImplOptions.NoInlining)]
+        WeakReference CopyAndBreakOff()
+        {
+            var entries = new LiveEntries(scene.Sheet, scene.Store, withEnds: false);
+            Assert.True(entries.CopyNext());
+            Assert.Throws<InvalidOperationException>(() => entries.Count);
+            Assert.False(entries.CopyNext());
+            Assert.Equal(ThreeSteps, entries.Count);
+            return new(entries);
+        }
     }
 
     [Fact]
@@ -89,6 +140,33 @@ public sealed class WholeSheetTests
         for (var key = 0; key < 3000; key += 100)
             Assert.Equal(value + key, scene.Value($"stays{key}"));
         Assert.InRange(scene.Sheet.Entries.PageBytes, 30_000, 2 * 64 * 1024);
+    }
+
+    private static List<(string, string, Moment)> WalkLive(Scene scene)
+    {
+        List<(string, string, Moment)> live = [];
+        foreach (var entry in scene.Sheet.Entries.HottestFirst)
+        {
+            if (entry.ExpiresAt > scene.Store.Now)
+                live.Add((entry.Key.Plain(), entry.Value.Plain(), entry.ExpiresAt));
+        }
+        return live;
+    }
+
+    private static List<(string, string, Moment)> Read(LiveEntries live)
+    {
+        List<(string, string, Moment)> read = [];
+        while (live.CopyNext())
+        {
+            // A sheet that has grown takes a step more.
+        }
+        for (var cursor = live.Start; cursor.Taken < live.Count;)
+        {
+            var (content, end) = live.Read(ref cursor);
+            read.Add((content.Key.Plain(), content.Value.Plain(), end));
+        }
+        live.Return();
+        return read;
     }
 
     /// <summary>All that can be seen of them: by key, by use, and by end, with sets in between.</summary>
@@ -112,7 +190,7 @@ public sealed class WholeSheetTests
     private static Scene Shuffled(int had, int left)
     {
         var scene = With();
-        scene.When(Order.Open(Team, capacity: 10_000), Ann);
+        scene.When(Order.Open(Team, capacity: 100_000), Ann);
         var keys = Enumerable.Range(0, had).ToArray();
         foreach (var key in keys)
             scene.When(Order.Set($"k{key}"), Ann);

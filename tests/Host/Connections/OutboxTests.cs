@@ -35,6 +35,24 @@ public sealed class OutboxTests
     }
 
     [Fact]
+    public async Task What_is_behind_a_message_that_is_not_ready_waits_with_it()
+    {
+        var late = new Late();
+        _outbox.Deferred(late, bytes: 1);
+        _outbox.Text("behind"u8);
+        _outbox.Finish();
+        await Task.WhenAny(late.Asked.Task, _outbox.Ended);
+        Assert.Equal(0, _stream.Writes.Reader.Count);
+        late.Done.SetResult();
+        await _outbox.Ended;
+
+        using var read = await Written();
+        using var client = WebSocket.CreateFromStream(read, isServer: false, subProtocol: null, keepAliveInterval: Timeout.InfiniteTimeSpan);
+        Assert.Equal("late", await Receive(client));
+        Assert.Equal("behind", await Receive(client));
+    }
+
+    [Fact]
     public async Task Each_part_leaves_by_itself()
     {
         _outbox.Deferred(new Parted(parts: 4, length: 10), bytes: 1);
@@ -231,6 +249,28 @@ public sealed class OutboxTests
             Writes.Add(FeedClient.PayloadsOf(buffer.ToArray()));
             Buffers.Add(MemoryMarshal.TryGetArray(buffer, out var segment) ? segment.Array : null);
             return ValueTask.CompletedTask;
+        }
+    }
+
+    private sealed class Late : IDeferredMessage
+    {
+        public Task Ready
+        {
+            get
+            {
+                Asked.TrySetResult();
+                return Done.Task;
+            }
+        }
+
+        internal TaskCompletionSource Asked { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        internal TaskCompletionSource Done { get; } = new();
+
+        public bool WritePart(ArrayBufferWriter<byte> output)
+        {
+            output.Write(Done.Task.IsCompleted ? "late"u8 : "early"u8);
+            return false;
         }
     }
 

@@ -11,12 +11,14 @@ public sealed class SheetContentsTests
     private static readonly SessionId Ann = new(new(1), 1);
 
     private readonly SheetStore _store = new();
-    private readonly SheetContents _contents = new(TimeProvider.System);
+    private readonly Lock _gate = new();
+    private readonly SheetContents _contents;
 
     public SheetContentsTests()
     {
+        _contents = new(CopyNext, TimeProvider.System);
         _store.Apply(new JoinNode(new(1), "n1"u8.ToArray(), 0), SessionId.None);
-        _store.Apply(new OpenSheet("s"u8.ToArray(), "h"u8.ToArray(), 10_000), Ann);
+        _store.Apply(new OpenSheet("s"u8.ToArray(), "h"u8.ToArray(), 100_000), Ann);
         Set("a", "1");
         Set("b", "2");
     }
@@ -57,7 +59,7 @@ public sealed class SheetContentsTests
     {
         for (var i = 0; i < 5_000; i++)
             Set($"key {i}", $"\"{new string('x', 100)}{i}\"");
-        var alone = Read(new EncodedContent(new(Sheet, _store)));
+        var alone = Read(new EncodedContent(_contents.Unshared(Sheet, _store)));
         var shared = Content();
         var readers = Enumerable.Range(0, 8).Select(_ => Task.Run(() => Read(shared)));
         Assert.All(await Task.WhenAll(readers), read => Assert.Equal(alone, read));
@@ -132,6 +134,31 @@ public sealed class SheetContentsTests
     }
 
     [Fact]
+    public async Task Only_a_few_large_contents_are_copied_while_the_sheet_goes_on()
+    {
+        for (var i = 0; i < 2 * LiveEntries.SlotsPerStep; i++)
+            Set($"key {i}", "1");
+        for (var round = 0; round < 2; round++)
+        {
+            List<EncodedContent> contents = [];
+            lock (_gate)
+            {
+                for (var i = 0; i <= SheetContents.MaxCopiesUnderWay; i++)
+                {
+                    Set("key 20000", $"{i}");
+                    contents.Add(Content());
+                }
+                Assert.Equal([.. Enumerable.Repeat(false, SheetContents.MaxCopiesUnderWay), true], contents.Select(static content => content.Ready.IsCompleted));
+            }
+            for (var i = 0; i < contents.Count; i++)
+            {
+                await contents[i].Ready;
+                Assert.StartsWith($"\"key 20000\":{i},", Read(contents[i]), StringComparison.Ordinal);
+            }
+        }
+    }
+
+    [Fact]
     public void A_sheet_that_is_dropped_is_not_kept()
     {
         var sheet = AskAndDrop();
@@ -165,6 +192,12 @@ public sealed class SheetContentsTests
             // The next one follows.
         }
         return Encoding.UTF8.GetString(output.WrittenSpan);
+    }
+
+    private bool CopyNext(LiveEntries entries)
+    {
+        lock (_gate)
+            return entries.CopyNext();
     }
 
     private EncodedContent Content() => _contents.Of(Sheet, _store, inOrder: true);
