@@ -25,7 +25,7 @@ public sealed class DamagedSnapshotTests
         cluster.Nodes.Single(node => node != leader && node != follower).Kill();
         await Eventually.Until("the leader has stepped down", async () => (await leader.Status())?.Role is "candidate");
 
-        foreach (var path in Directory.GetFiles(Path.Combine(leader.DataDirectory, "snapshots"), "*.snapshot"))
+        foreach (var path in leader.Snapshots)
         {
             using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Write);
             await RandomAccess.WriteAsync(file, "damage"u8.ToArray(), fileOffset: 50_000);

@@ -70,7 +70,7 @@ public sealed class DivergedReplicaTests(ITestOutputHelper output)
     /// <summary>Turns the newest snapshot of a stopped node into an intact one of a state that the others never had.</summary>
     private static void Alter(NodeProcess node, Alteration alteration)
     {
-        var path = Directory.GetFiles(Path.Combine(node.DataDirectory, "snapshots"), "*.snapshot").Order(StringComparer.Ordinal).Last();
+        var path = node.Snapshots[^1];
         LoadedSnapshot? loaded;
         using (var file = File.OpenRead(path))
             loaded = SnapshotFormat.Read(file);

@@ -58,7 +58,7 @@ public sealed class LaggingFollowerTests
             await Write();
         return taken;
 
-        string? Newest() => Directory.GetFiles(Path.Combine(leader.DataDirectory, "snapshots"), "*.snapshot").Max(StringComparer.Ordinal);
+        string? Newest() => leader.Snapshots.LastOrDefault();
 
         async Task Write() => Assert.True((await writer.Set("k", Value)).Succeeded());
     }

@@ -39,6 +39,9 @@ public sealed partial class NodeProcess : IAsyncDisposable
 
     public string DataDirectory => _settings.DataDirectory;
 
+    /// <summary>The paths of its snapshots, oldest first.</summary>
+    public string[] Snapshots => [.. Directory.GetFiles(Path.Combine(DataDirectory, "snapshots"), "*.snapshot").Order(StringComparer.Ordinal)];
+
     public Uri HttpAddress => new($"http://{_settings.Address}:{Port}/");
 
     public Uri WebSocketAddress => new($"ws://{_settings.Address}:{Port}/ws");
