@@ -47,9 +47,9 @@ public ref struct Lookahead(SheetStore store)
                 search.GoOn();
         }
         foreach (ref var search in searches)
-            sum += search.IsAbsent ? 0 : search.Entries.ContentIn(search.Slot).Length;
+            sum += search.IsAbsent ? 0 : search.Entries.ReadAhead(search.Content);
         foreach (ref var search in searches)
-            sum += search.IsAbsent ? 0 : search.ReadAround();
+            sum += search.By is null || search.IsAbsent ? 0 : search.ReadNeighbours();
         return sum;
     }
 
@@ -61,6 +61,9 @@ public ref struct Lookahead(SheetStore store)
         internal int Hash;
         internal int Slot;
 
+        /// <summary>Of the last slot that it has looked at.</summary>
+        internal ContentPlace Content;
+
         internal readonly bool IsAbsent => Slot == EntrySlot.None;
 
         /// <summary>To the next slot of the bucket, unless this one has the hash.</summary>
@@ -70,17 +73,17 @@ public ref struct Lookahead(SheetStore store)
             if (IsAbsent)
                 return;
             ref readonly var slot = ref Entries[Slot];
+            Content = slot.Content;
             // Without a branch: a wrong guess of the processor would take back the reads behind it.
             Slot += (slot.NextInBucket - Slot) * (slot.Hash == Hash ? 0 : 1);
         }
 
-        /// <summary>The end of the value, and the slots that a set links anew; in the queue of ends they are mostly the same.</summary>
+        /// <summary>The slots that a set links anew; in the queue of ends they are mostly the same.</summary>
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
-        internal readonly int ReadAround()
+        internal readonly int ReadNeighbours()
         {
             ref readonly var slot = ref Entries[Slot];
-            var end = Entries.ContentIn(Slot).Value is [.., var last] ? last : 0;
-            return By is null ? end : end + ReadLinks(slot.Hotter) + ReadLinks(slot.Colder) + ReadLinks(Entries.HottestSlot);
+            return ReadLinks(slot.Hotter) + ReadLinks(slot.Colder) + ReadLinks(Entries.HottestSlot);
         }
 
         [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
 namespace AdvoCache.Core;
@@ -11,6 +12,7 @@ internal sealed class ContentPages
 {
     private const int FirstPageBytes = 256;
     private const int PageBytes = 64 * 1024;
+    private const int CacheLineBytes = 64;
 
     /// <summary>A longer record has a page of its own.</summary>
     private const int MaxSharedBytes = PageBytes / 8;
@@ -46,6 +48,14 @@ internal sealed class ContentPages
     {
         ref readonly var header = ref HeaderAt(page, offset);
         return new(page, offset + Header.Bytes, header.KeyLength, header.ValueLength);
+    }
+
+    /// <summary>Brings the first three cache lines of a record into the processor's cache, or what lies behind a shorter one: to learn its length would be a wait of its own. Answers a number that means nothing.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    internal int ReadAhead(ContentPlace place)
+    {
+        var page = _pages[place.Page].Bytes;
+        return ByteOrZero(page, place.Offset) + ByteOrZero(page, place.Offset + CacheLineBytes) + ByteOrZero(page, place.Offset + (2 * CacheLineBytes));
     }
 
     /// <summary>All of them, by their numbers.</summary>
@@ -184,6 +194,9 @@ internal sealed class ContentPages
 
     /// <summary>Whether more than half of a page that is full is given up.</summary>
     private bool IsSparse(int page) => page != _current && _pages[page].Live < _pages[page].Bytes.Length / 2;
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static int ByteOrZero(byte[] page, int offset) => (uint)offset < (uint)page.Length ? page[offset] : 0;
 
     private static ref Header HeaderAt(byte[] page, int offset) => ref MemoryMarshal.AsRef<Header>(page.AsSpan(offset, Header.Bytes));
 

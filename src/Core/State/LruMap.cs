@@ -110,6 +110,9 @@ public sealed class LruMap : IEntrySlots
     /// <summary>The slot at which the search for a key with that hash begins, or none.</summary>
     internal int FirstInBucket(int hash) => _byKey.FirstInBucket(hash);
 
+    /// <summary>See <see cref="ContentPages.ReadAhead"/>.</summary>
+    internal int ReadAhead(ContentPlace place) => _contents.ReadAhead(place);
+
     /// <summary>That keys and values lie in now, by their numbers.</summary>
     internal byte[][] Pages() => _contents.Pages();
 

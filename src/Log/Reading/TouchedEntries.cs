@@ -5,8 +5,8 @@ using AdvoCache.Core;
 namespace AdvoCache.Log;
 
 /// <summary>
-/// Entries that were read and must be heated in the log: collected, each once at the place of its latest touch, and drained
-/// in front of the next commands. Bounded: over the limit the oldest touches are forgotten, which costs warmth only.
+/// Entries that were read and must be heated in the log: collected, and drained in front of the next commands, each once at the place of its latest touch.
+/// Bounded: over the limit the oldest touches are forgotten, which costs warmth only. A touch is only appended; repeats are taken out many at a time (docs/adr/0129).
 /// </summary>
 internal sealed class TouchedEntries
 {
@@ -15,19 +15,20 @@ internal sealed class TouchedEntries
     /// <summary>To clear a dictionary wipes as many buckets as it has ever needed, about so many in the time that one removal takes.</summary>
     private const int ClearedPerRemoval = 64;
 
-    private static readonly TouchedEntry Superseded = new(default, -1);
+    private const int SlotsPerWord = 64;
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<TouchedEntry, int> _places = [];
     private readonly List<TouchedEntry> _order = [];
-    private int _oldest; // no place before it holds a touch
+
+    /// <summary>A bit for each entry that <see cref="KeepLatest"/> has met so far, and empty at other times.</summary>
+    private readonly Dictionary<Word, ulong> _met = [];
 
     internal bool IsEmpty
     {
         get
         {
             lock (_gate)
-                return _places.Count == 0;
+                return _order.Count == 0;
         }
     }
 
@@ -65,62 +66,64 @@ internal sealed class TouchedEntries
     {
         lock (_gate)
         {
-            if (_places.Count == 0)
+            if (_order.Count == 0)
                 return false;
+            KeepLatest();
             var writer = new ByteWriter(output);
             foreach (var touched in _order)
-            {
-                if (touched != Superseded)
-                    touched.Write(ref writer);
-            }
-            ForgetAll();
+                touched.Write(ref writer);
+            _order.Clear();
             return true;
         }
     }
 
     private void AddUnderLock(TouchedEntry touched)
     {
-        ref var place = ref CollectionsMarshal.GetValueRefOrAddDefault(_places, touched, out var isKnown);
-        if (isKnown && place == _order.Count - 1)
-            return;
-        if (isKnown)
-            _order[place] = Superseded;
-        place = _order.Count;
+        if (_order.Count == 2 * MaxEntries)
+            KeepLatest();
         _order.Add(touched);
-        if (_places.Count > MaxEntries)
-            ForgetOldest();
-        if (_order.Count > 2 * MaxEntries)
-            Compact();
     }
 
-    private void ForgetAll()
+    /// <summary>Leaves the latest touch of each entry, and of those no more than the limit.</summary>
+    private void KeepLatest()
     {
-        if (_order.Count * ClearedPerRemoval < _places.Capacity)
+        var order = CollectionsMarshal.AsSpan(_order);
+        var kept = 0;
+        for (var place = order.Length - 1; place >= 0 && kept < MaxEntries; place--)
+        {
+            if (TryMeet(order[place]))
+                order[^++kept] = order[place];
+        }
+        _order.RemoveRange(0, order.Length - kept);
+        ForgetMet();
+    }
+
+    /// <summary>False: it was met before.</summary>
+    private bool TryMeet(TouchedEntry touched)
+    {
+        ref var bits = ref CollectionsMarshal.GetValueRefOrAddDefault(_met, Word.Of(touched), out _);
+        var bit = 1UL << (touched.Slot % SlotsPerWord);
+        var isNew = (bits & bit) == 0;
+        bits |= bit;
+        return isNew;
+    }
+
+    private void ForgetMet()
+    {
+        if (_order.Count * ClearedPerRemoval < _met.Capacity)
         {
             foreach (var touched in _order)
-                _places.Remove(touched);
+                _met.Remove(Word.Of(touched));
         }
         else
         {
-            _places.Clear();
+            _met.Clear();
         }
-        _order.Clear();
-        _oldest = 0;
     }
 
-    private void ForgetOldest()
+    /// <summary>Neighbouring slots of a sheet, whose bits lie together.</summary>
+    private readonly record struct Word(SheetNumber Sheet, int Number)
     {
-        while (_order[_oldest] == Superseded)
-            _oldest++;
-        _places.Remove(_order[_oldest]);
-        _order[_oldest++] = Superseded;
-    }
-
-    private void Compact()
-    {
-        _oldest = 0;
-        _order.RemoveAll(static touched => touched == Superseded);
-        for (var place = 0; place < _order.Count; place++)
-            _places[_order[place]] = place;
+        internal static Word Of(TouchedEntry touched) => new(touched.Sheet, touched.Slot / SlotsPerWord);
     }
 }

@@ -10,6 +10,9 @@ public sealed class TouchedEntriesTests
 {
     private static readonly SheetNumber Sheet = new(1);
 
+    /// <summary>Neighbours, and some that lie a power of two apart.</summary>
+    private static readonly int[] Slots = [0, 1, 32, 63, 64, 65, 128, int.MaxValue];
+
     private readonly TouchedEntries _touched = new();
 
     [Fact]
@@ -93,7 +96,7 @@ public sealed class TouchedEntriesTests
                 dumb.Clear();
                 continue;
             }
-            TouchedEntry entry = new(new(random.Next(3)), random.Next(6));
+            TouchedEntry entry = new(new(random.Next(3)), Slots[random.Next(Slots.Length)]);
             touched.Add(entry.Sheet, entry.Slot);
             dumb.Remove(entry);
             dumb.Add(entry);
