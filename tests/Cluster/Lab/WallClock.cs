@@ -27,8 +27,9 @@ internal sealed class WallClock
         ("FAKETIME_TIMESTAMP_FILE", _file),
         ("FAKETIME_CACHE_DURATION", CacheSeconds),
         ("FAKETIME_DONT_FAKE_MONOTONIC", "1"),
-        // Both cost a .NET process several times the processor time of all its own work, and mend nothing that it uses.
+        // That fix costs a .NET process several times the processor time of all its own work, and mends nothing that it uses.
         ("FAKETIME_FORCE_MONOTONIC_FIX", "0"),
+        // Debian 12's library does not know this one: a node that is killed leaves two small files in /dev/shm.
         ("FAKETIME_DISABLE_SHM", "1"));
 
     /// <summary>How far the clock is ahead of the true one; negative: behind.</summary>
