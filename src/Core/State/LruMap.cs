@@ -45,6 +45,9 @@ public sealed class LruMap : IEntrySlots
     /// <summary>What the entries take in memory: keys and values, and about as much for each as its bookkeeping does.</summary>
     public long SizeBytes => Bytes + ((long)Count * BookkeepingBytes);
 
+    /// <summary>In bytes, of all values that it has had since it was made or restored. For this process alone.</summary>
+    public HighWaterMark LongestValue { get; } = new();
+
     /// <summary>Another whenever the order of use has changed without any change of the entries. For this process alone.</summary>
     public long OrderStamp => _byUse.Heatings;
 
@@ -246,12 +249,14 @@ public sealed class LruMap : IEntrySlots
     {
         _slots.Change(slot) = new() { Content = _contents.Add(key, value), Hash = hash, ExpiresAt = Moment.Never, Earlier = EndOrder.NotQueued, Later = HeapPlace.Outside };
         Bytes += key.Length + value.Length;
+        LongestValue.Note(value.Length);
     }
 
     private void Replace(int slot, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         ref var known = ref _slots.Change(slot);
         Bytes += value.Length - _contents[known.Content].Value.Length;
+        LongestValue.Note(value.Length);
         if (!IsLent(known.Version) && _contents.TryOverwrite(known.Content, value))
             return;
         _contents.Remove(known.Content);

@@ -158,7 +158,7 @@ internal static class Opening
             if (reply is { Succeeded: true, Sheet: { } sheet })
             {
                 var services = connection.Services;
-                connection.Opened = new(sheet.Number, name);
+                connection.Opened = new(sheet.Number, name, sheet.Entries.LongestValue);
                 connection.BatchBytes = _batchBytes;
                 services.Broadcaster.Attach(connection, connection.ProposedSession, sheet, _subscribes);
                 connection.AnswerApplied(new()

@@ -18,6 +18,9 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
     /// <summary>After so many a reader writes its replies itself, or leaves the rest to a thread that may.</summary>
     private const int LittleBytes = 32 * 1024;
 
+    /// <summary>A full batch of such values is half of what the applier copies for a client, so to take shorter ones for that long does little harm.</summary>
+    private const int ShortValueBytes = Outbox.MaxCopiedBytes / ReadBatch.MaxReads / 2;
+
     /// <summary>Completes when the batch may be answered; false: no majority has confirmed it in time.</summary>
     internal ValueTask<bool> ConfirmAsync(ClientConnection connection, ReadBatch batch)
     {
@@ -74,9 +77,14 @@ internal sealed class Reads(CacheNode node, SheetUses uses)
     }
 
     /// <summary>About how long the replies to a batch of gets would be now, if no value were shorter than so many bytes.</summary>
+    /// <remarks>Where a sheet has only had short values, each is taken for its longest: to look them up is to wait for the applier (docs/adr/0130).</remarks>
     internal long ReplyBytes(ClientConnection connection, ReadBatch batch, int leastValueBytes)
-        => node.Read((connection, batch, leastValueBytes), static (store, asked) => ValueBytes(store, asked.connection, asked.batch, asked.leastValueBytes))
-            + batch.Bytes + (batch.Count * FoundValue.ReplyBytes);
+    {
+        var valueBytes = connection.Opened?.LongestValue.Value is <= ShortValueBytes and int longest
+            ? (long)batch.Count * Math.Max(longest, leastValueBytes)
+            : node.Read((connection, batch, leastValueBytes), static (store, asked) => ValueBytes(store, asked.connection, asked.batch, asked.leastValueBytes));
+        return valueBytes + batch.Bytes + (batch.Count * FoundValue.ReplyBytes);
+    }
 
     private static bool IsTurnOver(ReadBatch batch) => batch.CopiedBytes >= LittleBytes && (batch.CopiedBytes >= TurnBytes || !batch.MayTakeWholeTurn);
 

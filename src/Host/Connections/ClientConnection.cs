@@ -574,4 +574,4 @@ internal sealed class ClientConnection
 internal sealed record Departure(ushort Code, byte[] Reason);
 
 /// <summary>The sheet that a connection has opened.</summary>
-internal sealed record OpenedSheet(SheetNumber Number, byte[] Name);
+internal sealed record OpenedSheet(SheetNumber Number, byte[] Name, HighWaterMark LongestValue);

@@ -11,6 +11,13 @@ public sealed class GetsAmongWritesTests(ThreeNodes three)
 
     private readonly string _sheet = Fresh.Sheet();
 
+    public enum LongValueIsSet
+    {
+        BeforeTheOpen,
+        AfterTheOpen,
+        JustBeforeTheGets,
+    }
+
     /// <summary>Some runs of gets are longer than a batch.</summary>
     [Theory]
     [InlineData(0, 2)]
@@ -101,19 +108,22 @@ public sealed class GetsAmongWritesTests(ThreeNodes three)
         }
     }
 
-    /// <summary>Its replies are 60 MB, and in the log they would wait for no room. The value is there before, or is set just in front of the gets.</summary>
+    /// <summary>Its replies are 60 MB, and in the log they would wait for no room.</summary>
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_write_behind_long_replies_waits_until_their_client_takes_them(bool isThereBefore)
+    [InlineData(LongValueIsSet.BeforeTheOpen)]
+    [InlineData(LongValueIsSet.AfterTheOpen)]
+    [InlineData(LongValueIsSet.JustBeforeTheGets)]
+    public async Task A_write_behind_long_replies_waits_until_their_client_takes_them(LongValueIsSet when)
     {
         var (node, large) = (three.Nodes[0], new string('l', 3 << 20));
         await using var other = await TestClient.Open(node, _sheet, Fresh.Password);
-        await other.Set("large", isThereBefore ? large : "");
+        await other.Set("large", when is LongValueIsSet.BeforeTheOpen ? large : "");
         await using var greedy = await RawWebSocket.Open(node, _sheet, Fresh.Password);
+        if (when is LongValueIsSet.AfterTheOpen)
+            await other.Set("large", large);
         greedy.StopReading();
 
-        await greedy.SendTogether([isThereBefore ? Set("k", "") : Set("large", large), .. Enumerable.Repeat(Get("large"), 20), Set("last", "")]);
+        await greedy.SendTogether([when is LongValueIsSet.JustBeforeTheGets ? Set("large", large) : Set("k", ""), .. Enumerable.Repeat(Get("large"), 20), Set("last", "")]);
 
         await Eventually.Until("its first gets are answered", async () => (await other.Ask(new { action = "stats" })).GetProperty("value").Number("hits") > 0);
         await other.Set("mine", 1);

@@ -41,6 +41,20 @@ public sealed class LruMapTests
     }
 
     [Fact]
+    public void The_longest_value_counts_until_the_map_is_restored_without_it()
+    {
+        var map = NewMap();
+        var longest = map.LongestValue;
+
+        map.Put("a long key"u8, "12345"u8, new(1));
+        map.Put("a long key"u8, "12"u8, new(2));
+        map.Shrink();
+
+        Assert.Same(longest, map.LongestValue);
+        Assert.Equal((5, 2), (longest.Value, Restored(map).LongestValue.Value));
+    }
+
+    [Fact]
     public void A_value_of_the_same_length_takes_no_memory()
     {
         var map = NewMap();
@@ -257,6 +271,7 @@ public sealed class LruMapTests
         Assert.Equal(list.Free, map.FreeSlots);
         Assert.Equal((walked.Count, list.Slots), (map.Count, map.SlotCount));
         Assert.Equal(walked.Sum(entry => entry.Key.Length + entry.Value.Length), map.Bytes);
+        Assert.All(walked, entry => Assert.InRange(entry.Value.Length, 0, map.LongestValue.Value));
         for (var slot = -1; slot <= list.Slots; slot++)
             Assert.Equal(list.At(slot), map.TryFind(slot, out var entry) ? entry.Key.Plain() : null);
         if (walked.Count > 0)
