@@ -33,7 +33,7 @@ chaos:
 planted:
 	ADVO_TEST_LAB=required dotnet test tests/Cluster/Cluster.Tests.csproj -c Planted --filter "FullyQualifiedName~PlantedBugTests"
 
-# AdvoCache beside redis-server, etcd and nats-server, as far as they are installed; an hour and a quarter on a machine that does nothing else. What has a target gets more rounds.
+# AdvoCache beside redis-server, etcd and nats-server, as far as they are installed; an hour and a half on a machine that does nothing else. What has a target gets more rounds.
 SIDE_BY_SIDE = dotnet run --project bench/SideBySide -c Release -- --program publish/AdvoCache.Host
 bench: native
 	$(SIDE_BY_SIDE) --works requests half crowded fanout interleaved alone fresh disk open garbage memory failover --rounds 9 --seconds 1 --output bench/results/side-by-side.md
