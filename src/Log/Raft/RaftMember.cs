@@ -31,7 +31,11 @@ internal sealed class RaftMember(RaftNode raft, DurableLog log, RaftDialer diale
     internal string Name { get; } = name;
 
     /// <summary>The latest connection to it, if there was one.</summary>
-    internal RaftSession? Session => Volatile.Read(ref _session);
+    internal RaftSession? Session
+    {
+        get => Volatile.Read(ref _session);
+        set => Volatile.Write(ref _session, value);
+    }
 
     public ClusterMemberId Id { get; } = RaftNode.IdOf(name);
 
@@ -230,7 +234,7 @@ internal sealed class RaftMember(RaftNode raft, DurableLog log, RaftDialer diale
                     connection.Dispose();
                 return session;
             }
-            _session = session = new(raft, log, this, connection);
+            Session = session = new(raft, log, this, connection);
             return session;
         }
     }

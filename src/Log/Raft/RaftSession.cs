@@ -20,7 +20,7 @@ internal sealed class RaftSession : IDisposable
 
     private const int FrameBytes = 4096;
 
-    /// <summary>A member whose clients wait for nothing hears of a commit at most about so much later than it could.</summary>
+    /// <summary>A member whose clients wait for nothing hears of a commit at most about so much later than it could, and a reserve is asked so often to confirm reads.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(1);
 
     private readonly Lock _gate = new();
@@ -30,10 +30,8 @@ internal sealed class RaftSession : IDisposable
     private readonly RaftConnection _connection;
     private readonly TimeSpan _farAway;
     private readonly Queue<Question> _questions = new();
+    private readonly WaitingRounds _rounds;
     private ArrayBufferWriter<byte> _frame = new(FrameBytes);
-
-    /// <summary>Who waits for the member to confirm that it follows, by the answer to a message that is not sent yet.</summary>
-    private readonly List<ReadRound> _rounds = [];
 
     /// <summary>The member follows in it.</summary>
     private long _followedTerm = RaftMessage.NoTerm;
@@ -61,13 +59,15 @@ internal sealed class RaftSession : IDisposable
     /// <param name="member">At the other end.</param>
     /// <param name="connection">Belongs to the session from now on.</param>
     /// <param name="farAway">The shortest round trip to a member that counts as far away.</param>
-    internal RaftSession(RaftNode raft, DurableLog log, RaftMember member, RaftConnection connection, TimeSpan? farAway = null)
+    /// <param name="time">Paces the questions to a reserve.</param>
+    internal RaftSession(RaftNode raft, DurableLog log, RaftMember member, RaftConnection connection, TimeSpan? farAway = null, TimeProvider? time = null)
     {
         _raft = raft;
         _log = log;
         _member = member;
         _connection = connection;
         _farAway = farAway ?? RaftConnection.FarAway;
+        _rounds = new(time ?? TimeProvider.System, Pause);
         var name = "Raft to " + member.Name;
         Answers = new(this, connection, raft.Loop, failure => raft.Lines.Unexpected(failure, name));
         Answers.Start(name);
@@ -139,11 +139,10 @@ internal sealed class RaftSession : IDisposable
         {
             if (_followedTerm != term)
                 return false;
-            // A member whose disk hangs is sent no further message, while others confirm one round after the other.
-            _rounds.RemoveAll(static earlier => earlier.Done.IsCompleted);
             _rounds.Add(round);
-            if (MayPush)
-                TryPush(answer: null);
+            var answersSoon = _isNear && _inFlight == 0 && _next > _log.LastEntryIndex;
+            if (MayPush && _rounds.AreDue() && TryPush(answer: null) && answersSoon)
+                round.Expect();
             return true;
         }
     }
@@ -153,7 +152,7 @@ internal sealed class RaftSession : IDisposable
     {
         lock (_gate)
         {
-            foreach (var round in _questions.SelectMany(static question => question.Rounds).Concat(_rounds))
+            foreach (var round in _questions.SelectMany(static question => question.Rounds).Concat(_rounds.All))
                 round.Stall();
         }
     }
@@ -224,8 +223,7 @@ internal sealed class RaftSession : IDisposable
         _inFlight++;
         _pushedAt = Environment.TickCount64;
         // Who asks from now on needs the answer to a later message.
-        _questions.Enqueue(new(RaftRequest.Append, _followedTerm, IsPushed: true, answer, _rounds.Count > 0 ? [.. _rounds] : []));
-        _rounds.Clear();
+        _questions.Enqueue(new(RaftRequest.Append, _followedTerm, IsPushed: true, answer, _rounds.Take()));
         return true;
     }
 
@@ -259,7 +257,7 @@ internal sealed class RaftSession : IDisposable
     {
         if (_followedTerm == RaftMessage.NoTerm)
             return false;
-        if (MayPush && (_rounds.Count > 0 || _next <= _log.LastEntryIndex))
+        if (MayPush && (_rounds.AreDue() || _next <= _log.LastEntryIndex))
             TryPush(answer: null);
         var committed = _log.LastCommittedEntryIndex;
         if (_told >= committed || NewsTravelsAlong)
@@ -277,16 +275,15 @@ internal sealed class RaftSession : IDisposable
         {
             var newsWaits = SendWaiting();
             _sleeps = !newsWaits;
-            return newsWaits ? Pause : RaftConnection.LookEvery;
+            return _rounds.Watch() || newsWaits ? Pause : RaftConnection.LookEvery;
         }
     }
 
     private void StopFollowing()
     {
         _followedTerm = RaftMessage.NoTerm;
-        foreach (var round in _rounds)
+        foreach (var round in _rounds.Take())
             round.Miss();
-        _rounds.Clear();
     }
 
     /// <summary>No more answers come. Without the gate.</summary>
@@ -332,7 +329,7 @@ internal sealed class RaftSession : IDisposable
             foreach (var round in question.Rounds)
             {
                 if (follows)
-                    round.Hear();
+                    _raft.Replication.Hear(round, _member);
                 else
                     round.Miss();
             }

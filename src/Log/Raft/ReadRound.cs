@@ -1,14 +1,21 @@
 namespace AdvoCache.Log;
 
-/// <summary>A question to all others whether this node still leads.</summary>
+/// <summary>A question to the others whether this node still leads.</summary>
 internal sealed class ReadRound(int others, int needed)
 {
     private readonly TaskCompletionSource _done = new();
+    private int _expected;
     private int _heard;
     private int _missed;
 
     /// <summary>Completes when a majority has confirmed it, and fails with a <see cref="RouteClosedException"/> when not enough will.</summary>
     internal Task Done => _done.Task;
+
+    /// <summary>Whether a majority is about to confirm it, unless something goes wrong.</summary>
+    internal bool IsExpected => Volatile.Read(ref _expected) >= needed;
+
+    /// <summary>One has been asked who is near and has nothing else to answer.</summary>
+    internal void Expect() => Interlocked.Increment(ref _expected);
 
     /// <summary>Nobody waits for it any more once the token is cancelled: <see cref="Done"/> is cancelled too.</summary>
     internal CancellationTokenRegistration EndWith(CancellationToken token) => token.UnsafeRegister(static (done, token) => ((TaskCompletionSource)done!).TrySetCanceled(token), _done);

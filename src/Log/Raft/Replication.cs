@@ -8,6 +8,9 @@ namespace AdvoCache.Log;
 /// </summary>
 internal sealed class Replication(RaftNode raft, DurableLog log)
 {
+    /// <summary>Who has confirmed reads before the others did, the last time. It is asked first, so they are mostly the reserve (docs/adr/0131).</summary>
+    private volatile RaftMember? _quickest;
+
     /// <summary>Whether so many are near that a commit takes no long way.</summary>
     internal bool IsNear
     {
@@ -62,10 +65,11 @@ internal sealed class Replication(RaftNode raft, DurableLog log)
         if (others.Length == 0)
             return null;
         var round = new ReadRound(others.Length, Needed(others));
+        var first = Math.Max(0, Array.IndexOf(others, _quickest));
         var asked = 0;
-        foreach (var member in others)
+        for (var i = 0; i < others.Length; i++)
         {
-            if (member.Session?.TryConfirm(term, round) is true)
+            if (others[(first + i) % others.Length].Session?.TryConfirm(term, round) is true)
                 asked++;
             else
                 round.Miss();
@@ -73,6 +77,14 @@ internal sealed class Replication(RaftNode raft, DurableLog log)
         if (asked < Needed(others))
             _ = UrgeAsync();
         return round;
+    }
+
+    /// <summary>A member has confirmed a round. Hold no lock: who waits goes on here.</summary>
+    internal void Hear(ReadRound round, RaftMember member)
+    {
+        if (!round.Done.IsCompleted)
+            _quickest = member;
+        round.Hear();
     }
 
     /// <summary>A member has taken entries of that term. True: there is more to apply.</summary>
