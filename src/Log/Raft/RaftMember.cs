@@ -31,11 +31,7 @@ internal sealed class RaftMember(RaftNode raft, DurableLog log, RaftDialer diale
     internal string Name { get; } = name;
 
     /// <summary>The latest connection to it, if there was one.</summary>
-    internal RaftSession? Session
-    {
-        get => Volatile.Read(ref _session);
-        set => Volatile.Write(ref _session, value);
-    }
+    internal RaftSession? Session => Volatile.Read(ref _session);
 
     public ClusterMemberId Id { get; } = RaftNode.IdOf(name);
 
@@ -221,10 +217,11 @@ internal sealed class RaftMember(RaftNode raft, DurableLog log, RaftDialer diale
     }
 
     private async Task<RaftSession> OpenAsync(CancellationToken token)
+        => Session is { IsOpen: true } open ? open : TalkOver(await dialer.ConnectAsync(Name, token));
+
+    /// <summary>Begins a session on a connection, unless one is open. The parameters are those of <see cref="RaftSession"/>.</summary>
+    internal RaftSession TalkOver(RaftConnection connection, TimeSpan? farAway = null, TimeProvider? time = null)
     {
-        if (Session is { IsOpen: true } open)
-            return open;
-        var connection = await dialer.ConnectAsync(Name, token);
         lock (_gate)
         {
             // Several questions may have waited for the same connection, or one has dialed once more.
@@ -234,7 +231,8 @@ internal sealed class RaftMember(RaftNode raft, DurableLog log, RaftDialer diale
                     connection.Dispose();
                 return session;
             }
-            Session = session = new(raft, log, this, connection);
+            session = new(raft, log, this, connection, farAway, time);
+            Volatile.Write(ref _session, session);
             return session;
         }
     }

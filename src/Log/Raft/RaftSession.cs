@@ -18,10 +18,10 @@ internal sealed class RaftSession : IDisposable
     /// <summary>A message takes no more entries when it has so much.</summary>
     internal const int MaxMessageBytes = 256 * 1024;
 
-    private const int FrameBytes = 4096;
-
     /// <summary>A member whose clients wait for nothing hears of a commit at most about so much later than it could, and a reserve is asked so often to confirm reads.</summary>
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(1);
+    internal static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(1);
+
+    private const int FrameBytes = 4096;
 
     private readonly Lock _gate = new();
     private readonly RaftNode _raft;

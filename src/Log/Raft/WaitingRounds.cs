@@ -19,10 +19,12 @@ internal sealed class WaitingRounds(TimeProvider time, TimeSpan pause)
 
     private bool Pauses => time.GetElapsedTime(_askedAt) < pause;
 
+    private bool AnyIsOpen => _rounds.Exists(static round => !round.Done.IsCompleted);
+
     internal void Add(ReadRound round)
     {
         // A member whose disk hangs is sent no further message, while others confirm one round after the other.
-        ForgetDone();
+        _rounds.RemoveAll(static round => round.Done.IsCompleted);
         var now = time.GetTimestamp();
         _isReserve = round.IsExpected && time.GetElapsedTime(_addedAt, now) < pause && (_isReserve || _rounds.Count == 0);
         _addedAt = now;
@@ -30,16 +32,12 @@ internal sealed class WaitingRounds(TimeProvider time, TimeSpan pause)
     }
 
     /// <summary>Whether they are worth a message of their own now.</summary>
-    internal bool AreDue()
-    {
-        ForgetDone();
-        return _rounds.Count > 0 && !(_isReserve && _isWatched && Pauses);
-    }
+    internal bool AreDue() => AnyIsOpen && !(_isReserve && _isWatched && Pauses);
 
     /// <summary>For a message that is being sent, or for a member that will be sent none.</summary>
     internal ReadRound[] Take()
     {
-        if (_rounds.Count == 0)
+        if (!AnyIsOpen)
             return [];
         ReadRound[] taken = [.. _rounds];
         _rounds.Clear();
@@ -48,11 +46,5 @@ internal sealed class WaitingRounds(TimeProvider time, TimeSpan pause)
     }
 
     /// <summary>For the reader, before it sleeps. True: it is to look again after a pause at the latest.</summary>
-    internal bool Watch()
-    {
-        ForgetDone();
-        return _isWatched = _isReserve && (_rounds.Count > 0 || Pauses);
-    }
-
-    private void ForgetDone() => _rounds.RemoveAll(static round => round.Done.IsCompleted);
+    internal bool Watch() => _isWatched = _isReserve && (AnyIsOpen || Pauses);
 }

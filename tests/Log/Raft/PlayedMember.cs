@@ -1,39 +1,61 @@
 using AdvoCache.Log;
+using AdvoCache.Tests.Support;
 
 namespace AdvoCache.Tests.Log.Raft;
 
-/// <summary>One of the two others of a leader with an empty log in term 0, which a test plays over a real socket.</summary>
+/// <summary>One of the two others of a leader in term 0, which a test plays over a real socket.</summary>
 internal sealed class PlayedMember : IDisposable
 {
     private readonly RaftConnection _connection;
 
-    private PlayedMember(OneOfThree leader, RaftMember member, TimeProvider time, bool isFar)
+    internal PlayedMember(RaftMember member, TimeProvider? time = null, bool isFar = false)
     {
         (var near, _connection) = ConnectedPair.Open();
-        member.Session = Session = new(leader.Raft, leader.Log, member, near, isFar ? TimeSpan.Zero : TimeSpan.MaxValue, time);
+        Session = member.TalkOver(near, isFar ? TimeSpan.Zero : TimeSpan.MaxValue, time);
     }
 
     /// <summary>The leader's.</summary>
     internal RaftSession Session { get; }
 
-    internal static async Task<PlayedMember> FollowAsync(OneOfThree leader, int number, TimeProvider time, bool isFar = false)
+    /// <summary>Has the leader find that it has the same empty log.</summary>
+    internal async Task FollowAsync()
     {
-        var played = new PlayedMember(leader, leader.Raft.Others[number], time, isFar);
-        var following = played.Ask(RaftRequest.Append);
-        await played.TakeQuestionAsync();
-        played.Answer();
+        var following = Ask(RaftRequest.Append);
+        await TakeQuestionAsync();
+        Answer();
         await following;
-        return played;
     }
 
     internal Task<RaftAnswer> Ask(RaftRequest kind) => Session.AskAsync(new(kind, Term: 0, Index: 0, IndexTerm: 0, Committed: 0));
 
-    internal async Task TakeQuestionAsync() => Assert.Equal(RaftRequest.Append, await TakeAsync());
+    internal async Task TakeQuestionAsync() => Assert.Equal(RaftRequest.Append, (await NextMessageAsync()).Kind);
 
-    internal void Answer()
+    internal Task<RaftMessage> NextMessageAsync()
+        => Task.Run(() => _connection.TryRead(out var frame) ? RaftMessage.Read(frame.Span) : throw new EndOfStreamException()).WaitAsync(Eventually.DefaultTimeout);
+
+    /// <summary>Takes a message; gives the last entry that it then has.</summary>
+    internal long Take()
+    {
+        Assert.True(TryTake(out var last));
+        return last;
+    }
+
+    internal bool TryTake(out long last)
+    {
+        last = 0;
+        if (!_connection.TryRead(out var frame))
+            return false;
+        last = RaftMessage.Read(frame.Span).Index;
+        var entries = frame.Span[RaftMessage.HeaderBytes..];
+        while (RaftMessage.TryTakeEntry(ref entries, out _, out _))
+            last++;
+        return true;
+    }
+
+    internal void Answer(long last = 0, RaftOutcome outcome = RaftOutcome.Accepted)
     {
         Span<byte> answer = stackalloc byte[RaftAnswer.Bytes];
-        new RaftAnswer(RaftOutcome.Accepted, Term: 0, Index: 0).Write(answer);
+        new RaftAnswer(outcome, Term: 0, last).Write(answer);
         _connection.Send(answer);
     }
 
@@ -41,14 +63,18 @@ internal sealed class PlayedMember : IDisposable
     internal async Task AssertNotAskedAsync()
     {
         var mark = Ask(RaftRequest.Vote);
-        Assert.Equal(RaftRequest.Vote, await TakeAsync());
+        Assert.Equal(RaftRequest.Vote, (await NextMessageAsync()).Kind);
         Answer();
         await mark;
         Session.MaySleep();
     }
 
-    public void Dispose() => _connection.Dispose();
+    /// <summary>Closes its own end; the leader has to notice.</summary>
+    internal void Leave() => _connection.Dispose();
 
-    private Task<RaftRequest> TakeAsync()
-        => Task.Run(() => _connection.TryRead(out var frame) ? RaftMessage.Read(frame.Span).Kind : throw new EndOfStreamException()).WaitAsync(Support.Eventually.DefaultTimeout);
+    public void Dispose()
+    {
+        Session.Dispose();
+        Leave();
+    }
 }

@@ -7,8 +7,6 @@ namespace AdvoCache.Tests.Log.Raft;
 /// <summary>Whom a leader asks to confirm reads that follow each other closely, and when it turns to the other (docs/adr/0131).</summary>
 public abstract class ReserveTests(int loops) : IAsyncLifetime
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(1);
-
     private readonly FakeTimeProvider _time = new();
     private OneOfThree _leader = null!;
     private PlayedMember _one = null!;
@@ -18,8 +16,8 @@ public abstract class ReserveTests(int loops) : IAsyncLifetime
     {
         _leader = await OneOfThree.OpenAsync(loops);
         await _leader.Raft.SetVotersAsync(_leader.Members.Table);
-        _one = await PlayedMember.FollowAsync(_leader, 0, _time);
-        _other = await PlayedMember.FollowAsync(_leader, 1, _time);
+        _one = await FollowAsync(0);
+        _other = await FollowAsync(1);
     }
 
     public async Task DisposeAsync()
@@ -36,7 +34,7 @@ public abstract class ReserveTests(int loops) : IAsyncLifetime
     {
         var (quickest, reserve) = isOther ? (_other, _one) : (_one, _other);
         await RaceAsync(quickest, reserve);
-        _time.Advance(Pause);
+        _time.Advance(RaftSession.Pause);
         await RaceAsync(quickest, reserve);
 
         for (var i = 0; i < 3; i++)
@@ -58,13 +56,26 @@ public abstract class ReserveTests(int loops) : IAsyncLifetime
         await RaceAsync(_one, _other);
         var read = Read();
         await _other.AssertNotAskedAsync();
-        Assert.Equal(Pause, _other.Session.MaySleep());
+        Assert.Equal(RaftSession.Pause, _other.Session.MaySleep());
         Assert.False(read.IsCompleted);
 
-        _time.Advance(Pause);
+        _time.Advance(RaftSession.Pause);
         await ConfirmAsync(read, _other);
 
         await ConfirmAsync(Read(), _other);
+    }
+
+    /// <summary>Here time passes only by looks at the clock. A reader that slept as long as it does when nothing waits would not make enough of them in time.</summary>
+    [Fact]
+    public async Task While_a_read_waits_for_the_reserve_its_reader_wakes_by_itself()
+    {
+        await RaceAsync(_one, _other);
+        var read = Read();
+        await _other.AssertNotAskedAsync();
+
+        _time.AutoAdvanceAmount = RaftSession.Pause / 100;
+
+        await ConfirmAsync(read, _other);
     }
 
     /// <summary>That answer may have been given before another leader took over.</summary>
@@ -100,7 +111,7 @@ public abstract class ReserveTests(int loops) : IAsyncLifetime
         await RaceAsync(_one, _other);
         await ConfirmAsync(Read(), _one);
 
-        _time.Advance(Pause);
+        _time.Advance(RaftSession.Pause);
 
         Assert.Equal(RaftConnection.LookEvery, _other.Session.MaySleep());
         await _other.AssertNotAskedAsync();
@@ -110,7 +121,7 @@ public abstract class ReserveTests(int loops) : IAsyncLifetime
     public async Task Nobody_waits_for_a_member_that_has_left()
     {
         await RaceAsync(_one, _other);
-        _one.Dispose();
+        _one.Leave();
         await Eventually.Until("it is known", () => _one.Session.Matched(0) < 0);
 
         await ConfirmAsync(Read(), _other);
@@ -143,7 +154,7 @@ public abstract class ReserveTests(int loops) : IAsyncLifetime
     public async Task Nobody_waits_for_a_member_far_away()
     {
         _one.Dispose();
-        _one = await PlayedMember.FollowAsync(_leader, 0, _time, isFar: true);
+        _one = await FollowAsync(0, isFar: true);
         await RaceAsync(_one, _other);
 
         await ConfirmAsync(Read(), _other);
@@ -154,6 +165,13 @@ public abstract class ReserveTests(int loops) : IAsyncLifetime
         await by.TakeQuestionAsync();
         by.Answer();
         await read.WaitAsync(Eventually.DefaultTimeout);
+    }
+
+    private async Task<PlayedMember> FollowAsync(int number, bool isFar = false)
+    {
+        var member = new PlayedMember(_leader.Raft.Others[number], _time, isFar);
+        await member.FollowAsync();
+        return member;
     }
 
     private Task Read() => Assert.IsType<ReadRound>(_leader.Raft.Replication.Confirm(term: 0)).Done;
