@@ -121,11 +121,13 @@ internal sealed class EventLoop : IDisposable
         _current = this;
         using (_group)
         using (_epoll)
+        using (var watchdog = Watchdog.TryStart())
         {
             for (var maySleep = LongestSleep; !_isDisposed;)
             {
                 var events = Wait(maySleep);
                 var began = Stopwatch.GetTimestamp();
+                watchdog?.Feed(Stopwatch.GetElapsedTime(0, began));
                 maySleep = Serve(events, began);
                 Volatile.Write(ref _busyTicks, _busyTicks + Stopwatch.GetTimestamp() - began);
             }

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using AdvoCache.Log;
 using AdvoCache.Tests.Log.Raft;
+using AdvoCache.Tests.Support;
 using Microsoft.Extensions.Time.Testing;
 
 namespace AdvoCache.Tests.Log.Polling;
@@ -46,6 +47,28 @@ public sealed class EventLoopTests : IDisposable
         {
             if (++times == 1000)
                 often.SetResult();
+            EventLoop.Later(Again, state);
+        }
+    }
+
+    /// <summary>Its own wish to keep off a processor is gone when it was moved.</summary>
+    [ProcessorsFact]
+    public async Task A_loop_under_load_that_does_not_run_is_moved()
+    {
+        string? folder = null;
+        var rounds = 0;
+        await ServeAsync(() =>
+        {
+            PosixThread.Current().KeepOff(PosixThread.CurrentProcessor);
+            folder = ScheduledThread.OwnFolder;
+            EventLoop.Later(Again, this);
+        });
+        await Eventually.Until("the loop is moved", () => Affinity.Of(folder!).SetEquals(Affinity.OfProcess));
+
+        void Again(object state)
+        {
+            if (++rounds % 20_000 == 0)
+                Thread.Sleep(WatchdogPace.Limit * 5);
             EventLoop.Later(Again, state);
         }
     }

@@ -8,17 +8,18 @@ internal sealed class ScheduledThread
     internal const int Ordinary = 0;
     internal const int Batch = 3;
 
-    private const string OwnFolder = "/proc/thread-self";
-
     private volatile string? _folder;
 
     internal ScheduledThread(Action work) => Done = Task.Factory.StartNew(
         () =>
         {
-            _folder = Directory.ResolveLinkTarget(OwnFolder, returnFinalTarget: false)?.FullName;
+            _folder = OwnFolder;
             work();
         },
         CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default).WaitAsync(TimeSpan.FromSeconds(30));
+
+    /// <summary>That of the calling thread under /proc, by a name that others can use too.</summary>
+    internal static string OwnFolder => Directory.ResolveLinkTarget("/proc/thread-self", returnFinalTarget: false)?.FullName ?? "";
 
     /// <summary>That of the calling thread.</summary>
     internal static int? OwnPolicy => ThreadStat.In(OwnFolder)?.Policy;
