@@ -31,6 +31,7 @@ internal sealed partial class PosixThread
         try
         {
             var (thread, allowed) = (Current(), AllowedProcessors());
+            // Asked twice, since time that a host has stolen may hide one step of the clock.
             return allowed.Count > 1 && (thread.IsRunning || thread.IsRunning) && thread.TryAllow(allowed);
         }
         catch (EntryPointNotFoundException)
