@@ -18,7 +18,6 @@ internal sealed unsafe partial class AioContext : IDisposable
     private const long SubmitCall = 209;
     private const short ReadCommand = 0;
     private const short WriteCommand = 1;
-    private const int Interrupted = 4;
 
     private readonly byte[] _buffers = GC.AllocateArray<byte>(MaxTransfers * MaxBytesEach, pinned: true);
     private readonly long _id;
@@ -82,7 +81,7 @@ internal sealed unsafe partial class AioContext : IDisposable
         for (var left = submitted; left > 0;)
         {
             var got = Call(GetEventsCall, _id, left, left, (long)outcomes);
-            if (got < 0 && Marshal.GetLastPInvokeError() != Interrupted)
+            if (got < 0 && Marshal.GetLastPInvokeError() != Errno.Interrupted)
                 throw new IOException($"io_getevents: {Marshal.GetLastPInvokeErrorMessage()}");
             for (var i = 0; i < got; i++, left--)
                 transfers[outcomes[i].Number].Done = (int)Math.Max(0, outcomes[i].Result);

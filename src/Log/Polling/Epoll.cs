@@ -10,8 +10,9 @@ internal sealed partial class Epoll : IDisposable
     internal const int MaxEvents = 256;
 
     private const int Add = 1;
+
+    /// <summary>EPOLL_CLOEXEC.</summary>
     private const int CloseOnExec = 0x80000;
-    private const int Interrupted = 4;
 
     /// <summary>An event is one word of bits and two of data; on all processors but these an unused one lies between.</summary>
     private static readonly int DataAt = RuntimeInformation.ProcessArchitecture is Architecture.X64 or Architecture.X86 ? 1 : 2;
@@ -35,7 +36,7 @@ internal sealed partial class Epoll : IDisposable
     internal int Wait(TimeSpan limit)
     {
         var count = Wait(_handle, _events, MaxEvents, (int)limit.TotalMilliseconds);
-        return count < 0 && Marshal.GetLastPInvokeError() == Interrupted ? 0 : Checked(count);
+        return count < 0 && Marshal.GetLastPInvokeError() == Errno.Interrupted ? 0 : Checked(count);
     }
 
     public void Dispose() => _handle.Dispose();

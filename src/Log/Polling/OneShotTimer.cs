@@ -7,8 +7,9 @@ namespace AdvoCache.Log;
 internal sealed partial class OneShotTimer : IDisposable
 {
     private const int Monotonic = 1;
+
+    /// <summary>TFD_CLOEXEC.</summary>
     private const int CloseOnExec = 0x80000;
-    private const int Interrupted = 4;
 
     private readonly SafeFileHandle _handle;
 
@@ -40,7 +41,7 @@ internal sealed partial class OneShotTimer : IDisposable
     {
         while (Read(_handle, out _, sizeof(long)) < 0)
         {
-            if (Marshal.GetLastPInvokeError() != Interrupted)
+            if (Marshal.GetLastPInvokeError() != Errno.Interrupted)
                 throw Failure();
         }
     }

@@ -11,7 +11,6 @@ internal static partial class SocketCalls
     private const int Peek = 0x2;
     private const int DontWait = 0x40;
     private const int NoSignal = 0x4000;
-    private const int TryAgain = 11;
     private const int Sending = 1;
 
     /// <summary>How many bytes came, none at the end of the connection; or <see cref="NotReady"/>. Without room it tells just whether it is ready.</summary>
@@ -35,7 +34,7 @@ internal static partial class SocketCalls
     }
 
     private static int Checked(nint result)
-        => result >= 0 || Marshal.GetLastPInvokeError() == TryAgain ? (int)result : throw new IOException(Marshal.GetLastPInvokeErrorMessage());
+        => result >= 0 || Marshal.GetLastPInvokeError() == Errno.TryAgain ? (int)result : throw new IOException(Marshal.GetLastPInvokeErrorMessage());
 
     [LibraryImport("libc", EntryPoint = "recv", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

@@ -7,10 +7,6 @@ namespace AdvoCache.Log;
 /// <summary>Puts files and directories on the medium, so that they survive a power cut. What returns without an exception is there.</summary>
 internal static partial class Medium
 {
-    private const int Interrupted = 4;
-    private const int Invalid = 22;
-    private const int NotSupported = 95;
-
     /// <summary>Puts what was written to a file on the medium.</summary>
     /// <remarks>
     /// The framework's call takes the refusal of a file system that has become read-only after an error (EROFS) for a success, and what is acknowledged then is lost. Only a file
@@ -27,9 +23,9 @@ internal static partial class Medium
         while (SyncFile(file) != 0)
         {
             var error = Marshal.GetLastPInvokeError();
-            if (error is Invalid or NotSupported)
+            if (error is Errno.Invalid or Errno.NotSupported)
                 return;
-            if (error != Interrupted)
+            if (error != Errno.Interrupted)
                 throw new SyncFailedException(error);
         }
     }
