@@ -27,6 +27,7 @@ internal sealed class EventLoop : IDisposable
     private volatile IWatcher?[] _byDescriptor = [];
     private volatile ITurnTaker[] _turnTakers = [];
     private volatile IWatcher[] _preferred = [];
+    private volatile Watchdog? _watchdog;
     private volatile bool _isDisposed;
     private long _busyTicks;
 
@@ -43,6 +44,9 @@ internal sealed class EventLoop : IDisposable
 
     /// <summary>What all its rounds have taken.</summary>
     internal TimeSpan Busy => Stopwatch.GetElapsedTime(0, Volatile.Read(ref _busyTicks));
+
+    /// <inheritdoc cref="Watchdog.Moves"/>
+    internal long Moves => _watchdog?.Moves ?? 0;
 
     /// <summary>Has short work done soon, outside of the caller's locks: behind the round if the caller is a loop, and otherwise by the pool.</summary>
     internal static void Later(Action<object> work, object state)
@@ -121,13 +125,13 @@ internal sealed class EventLoop : IDisposable
         _current = this;
         using (_group)
         using (_epoll)
-        using (var watchdog = Watchdog.TryStart())
+        using (_watchdog = Watchdog.TryStart())
         {
             for (var maySleep = LongestSleep; !_isDisposed;)
             {
                 var events = Wait(maySleep);
                 var began = Stopwatch.GetTimestamp();
-                watchdog?.Feed(Stopwatch.GetElapsedTime(0, began));
+                _watchdog?.Feed(Stopwatch.GetElapsedTime(0, began));
                 maySleep = Serve(events, began);
                 Volatile.Write(ref _busyTicks, _busyTicks + Stopwatch.GetTimestamp() - began);
             }

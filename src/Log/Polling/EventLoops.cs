@@ -23,6 +23,9 @@ public sealed class EventLoops : IDisposable
     /// <summary>How long those that serve clients have worked since they began, on average.</summary>
     public TimeSpan Busy => TimeSpan.FromTicks(_forClients.Sum(static loop => loop.Busy.Ticks) / Math.Max(1, _forClients.Length));
 
+    /// <summary>How often one that serves clients was found not to run, under load or just behind it, and was sent to another processor (docs/adr/0133).</summary>
+    public long Moves => _forClients.Sum(static loop => loop.Moves);
+
     internal EventLoop? ForRaft { get; }
 
     /// <summary>

@@ -13,6 +13,7 @@ internal sealed class Watchdog : IDisposable
     private readonly PosixThread _rescuer;
     private volatile int _loopsProcessor = -1;
     private volatile bool _isDisposed;
+    private long _moves;
 
     private Watchdog(OneShotTimer timer)
     {
@@ -22,6 +23,9 @@ internal sealed class Watchdog : IDisposable
         _thread.UnsafeStart();
         _rescuer = started.Task.GetAwaiter().GetResult();
     }
+
+    /// <summary>How often it has set about moving the loop. It cannot tell one that waits for its processor from one whose load has just ended.</summary>
+    internal long Moves => Volatile.Read(ref _moves);
 
     /// <summary>For the calling thread, which disposes of it before it ends. Null: there is no other processor, or the system refuses.</summary>
     internal static Watchdog? TryStart() => PosixThread.CanWatchAndMove() && OneShotTimer.TryCreate() is { } timer ? new(timer) : null;
@@ -50,8 +54,10 @@ internal sealed class Watchdog : IDisposable
         started.SetResult(PosixThread.Current());
         for (_timer.Wait(); !_isDisposed; _timer.Wait())
         {
-            if (!_loop.IsRunning)
-                _loop.MoveOff(_loopsProcessor);
+            if (_loop.IsRunning)
+                continue;
+            Interlocked.Increment(ref _moves);
+            _loop.MoveOff(_loopsProcessor);
         }
     }
 }

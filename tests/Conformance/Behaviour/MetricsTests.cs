@@ -32,6 +32,7 @@ public sealed class MetricsTests(TunedNode tuned)
         Assert.True(Grown("advocache_log_entries_total") > 0);
         Assert.True(Grown("advocache_commit_duration_seconds_count") > 0);
         Assert.Equal(OperatingSystem.IsLinux(), Grown("advocache_event_loop_busy_seconds_total") > 0);
+        Assert.True(after.ContainsKey("advocache_event_loop_moves_total"));
 
         double Grown(string name) => after[name] - before.GetValueOrDefault(name);
     }

@@ -53,8 +53,9 @@ public sealed class EventLoopTests : IDisposable
 
     /// <summary>Its own wish to keep off a processor is gone when it was moved.</summary>
     [ProcessorsFact]
-    public async Task A_loop_under_load_that_does_not_run_is_moved()
+    public async Task A_loop_under_load_that_does_not_run_is_moved_and_that_is_counted()
     {
+        Assert.Equal(0, _loops.Moves);
         string? folder = null;
         var rounds = 0;
         await ServeAsync(() =>
@@ -64,6 +65,7 @@ public sealed class EventLoopTests : IDisposable
             EventLoop.Later(Again, this);
         });
         await Eventually.Until("the loop is moved", () => Affinity.Of(folder!).SetEquals(Affinity.OfProcess));
+        Assert.NotEqual(0, _loops.Moves);
 
         void Again(object state)
         {
