@@ -67,32 +67,38 @@ public sealed partial class AdvoCacheDistributedCache
     /// <summary>The entry of a key that is not over, noted as used.</summary>
     private bool Find(string key, out Envelope envelope)
     {
-        var there = Peek(key, out envelope, out var stored);
+        var inSheet = KeyOf(key);
+        var there = Peek(inSheet, out envelope);
         if (there)
-            _ = _renewals.Use(KeyOf(key), stored, envelope.Lifetime, Now);
+            _ = _renewals.Use(inSheet, envelope.Lifetime, Now);
         return there;
     }
 
     /// <summary>Completes when the cluster knows, if that is due. Without a connection it is told later, and nobody is kept waiting.</summary>
     private Task UseAsync(string key)
     {
-        if (!Peek(key, out var envelope, out var stored))
+        var inSheet = KeyOf(key);
+        if (!Peek(inSheet, out var envelope))
             return Task.CompletedTask;
-        var renewal = _renewals.Use(KeyOf(key), stored, envelope.Lifetime, Now);
+        var renewal = _renewals.Use(inSheet, envelope.Lifetime, Now);
         return _client.State == ConnectionState.Connected ? renewal : Task.CompletedTask;
     }
 
-    private bool Peek(string key, out Envelope envelope, out ReadOnlyMemory<byte> stored)
+    /// <summary>What seems over is looked at again: a use is forgotten once the renewed value has come, which may have been since the first look.</summary>
+    private bool Peek(string inSheet, out Envelope envelope)
+        => TryRead(inSheet, out envelope) && (Lives(inSheet, envelope.Lifetime) || (TryRead(inSheet, out envelope) && Lives(inSheet, envelope.Lifetime)));
+
+    private bool Lives(string inSheet, Lifetime lifetime) => !lifetime.IsOver(Now) || _renewals.KeepsAlive(inSheet, lifetime, Now);
+
+    private bool TryRead(string inSheet, out Envelope envelope)
     {
         envelope = default;
-        if (!_client.TryGetRaw(KeyOf(key), out stored) || Superseded?.Contains(stored) is true)
+        if (!_client.TryGetRaw(inSheet, out var stored) || Superseded?.Contains(stored) is true)
             return false;
-        if (!Envelope.TryRead(stored.Span, out envelope))
-        {
+        var isEntry = Envelope.TryRead(stored.Span, out envelope);
+        if (!isEntry)
             _logger.NoEntry();
-            return false;
-        }
-        return !envelope.Lifetime.IsOver(Now) || _renewals.OutlivesItsEnd(stored, envelope.Lifetime, Now);
+        return isEntry;
     }
 
     private byte[]? Unpacked(in Envelope envelope)

@@ -35,8 +35,11 @@ internal readonly record struct Lifetime(long? Expires, long? Sliding, long? Unt
 
     internal bool IsOver(long now) => Expires <= now;
 
-    /// <summary>Whether a use makes it live longer.</summary>
-    internal bool CanSlide => Sliding is not null && (Until is null || Expires < Until);
+    /// <summary>Whether a use at that moment makes it live longer.</summary>
+    internal bool IsMovedBy(long use) => Sliding is not null && UsedAt(use).Expires > Expires;
+
+    /// <summary>Whether a use at that moment makes it live longer, and past now.</summary>
+    internal bool LivesOnBy(long use, long now) => IsMovedBy(use) && !UsedAt(use).IsOver(now);
 
     /// <summary>From when on a use is worth a write.</summary>
     internal long RenewalDue => Sliding is { } sliding && Expires is { } expires ? expires - sliding + (sliding / RenewalPart) : long.MaxValue;

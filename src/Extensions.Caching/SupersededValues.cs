@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using AdvoCache.Client;
 
 namespace AdvoCache.Extensions.Caching;
@@ -14,9 +15,12 @@ internal sealed class SupersededValues(AdvoCacheClient client)
     /// <summary>Notes the present value of a key of the sheet.</summary>
     internal void Add(string key)
     {
-        if (client.TryPeekRaw(key, out var json) && StoredValue.ArrayOf(json) is { } value)
+        if (client.TryPeekRaw(key, out var json) && ArrayOf(json) is { } value)
             _values.TryAdd(value, null);
     }
 
-    internal bool Contains(ReadOnlyMemory<byte> json) => StoredValue.ArrayOf(json) is { } value && _values.TryGetValue(value, out _);
+    internal bool Contains(ReadOnlyMemory<byte> json) => ArrayOf(json) is { } value && _values.TryGetValue(value, out _);
+
+    /// <summary>Each write of a key has an array of its own, so notes that are tied to the array end with that value.</summary>
+    private static byte[]? ArrayOf(ReadOnlyMemory<byte> json) => MemoryMarshal.TryGetArray(json, out var stored) ? stored.Array : null;
 }

@@ -46,6 +46,9 @@ internal readonly ref struct Envelope
     internal static byte[] Rewrite(ReadOnlySpan<byte> json, Lifetime lifetime)
         => TryRead(json, out var envelope) ? Write(new(lifetime, envelope._packed, envelope._isText)) : throw new ArgumentException("This is no entry of a cache.", nameof(json));
 
+    /// <summary>Null: what the sheet has is not of this form.</summary>
+    internal static Lifetime? LifetimeOf(ReadOnlySpan<byte> json) => TryRead(json, out var envelope) ? envelope.Lifetime : null;
+
     /// <summary>Reads what the sheet has. False: it is not of this form.</summary>
     internal static bool TryRead(ReadOnlySpan<byte> json, out Envelope envelope)
     {

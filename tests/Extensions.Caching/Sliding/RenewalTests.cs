@@ -8,6 +8,7 @@ using AdvoCache.Tests.Extensions.Caching.Contract;
 using AdvoCache.Tests.Extensions.Caching.Nodes;
 using AdvoCache.Tests.Support;
 using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 
 namespace AdvoCache.Tests.Extensions.Caching.Sliding;
@@ -23,6 +24,7 @@ public sealed class RenewalTests : IDisposable
 
     private readonly FakeTimeProvider _clock = new(WholeMilliseconds.Now);
     private readonly string _prefix = NodeFixture.NewName();
+    private readonly NodeProcess _node;
     private readonly AdvoCacheClient _client;
     private readonly AdvoCacheClient _otherClient;
     private readonly AdvoCacheDistributedCache _cache;
@@ -30,7 +32,7 @@ public sealed class RenewalTests : IDisposable
 
     public RenewalTests(NodeFixture fixture)
     {
-        (_client, _otherClient) = (fixture.One, fixture.Other);
+        (_node, _client, _otherClient) = (fixture.Node, fixture.One, fixture.Other);
         var options = new AdvoCacheDistributedCacheOptions { KeyPrefix = _prefix, Time = _clock };
         _cache = new(_client, options);
         _other = new(_otherClient, options);
@@ -80,7 +82,7 @@ public sealed class RenewalTests : IDisposable
             Assert.Equal(version, await VersionAsync());
     }
 
-    /// <summary>Each new value ends the wait of the one before, and a session is written with every request.</summary>
+    /// <summary>A session is read and written with every request.</summary>
     [Fact]
     public async Task A_value_that_is_overwritten_while_its_use_waits_costs_no_exception()
     {
@@ -126,6 +128,7 @@ public sealed class RenewalTests : IDisposable
     public async Task What_was_removed_meanwhile_stays_away()
     {
         await _cache.SetAsync("k", Value, Minute);
+        _clock.Advance(TimeSpan.FromSeconds(1));
         Assert.Equal(Value, await _cache.GetAsync("k"));
         await _otherClient.DeleteAsync(Key);
 
@@ -139,6 +142,7 @@ public sealed class RenewalTests : IDisposable
     public async Task What_was_overwritten_meanwhile_stays_so()
     {
         await _cache.SetAsync("k", Value, Minute);
+        _clock.Advance(TimeSpan.FromSeconds(1));
         Assert.Equal(Value, await _cache.GetAsync("k"));
         await _other.SetAsync("k", [9], new() { AbsoluteExpirationRelativeToNow = TimeSpan.FromMinutes(5) });
         var version = await VersionAsync();
@@ -168,6 +172,7 @@ public sealed class RenewalTests : IDisposable
     public async Task What_was_overwritten_is_kept_in_memory_by_nobody()
     {
         await _cache.SetAsync("k", Value, Minute);
+        _clock.Advance(TimeSpan.FromSeconds(1));
         Assert.Equal(Value, await _cache.GetAsync("k"));
         var stored = Stored();
         await _cache.SetAsync("k", [9], Minute);
@@ -197,11 +202,47 @@ public sealed class RenewalTests : IDisposable
     }
 
     [Fact]
-    public async Task A_newer_value_of_a_key_is_told_of_though_an_older_one_waits_for_its_quarter()
+    public async Task A_use_that_is_not_told_yet_keeps_the_next_value_of_its_key_alive()
     {
         var start = Now();
+        using var cache = new AdvoCacheDistributedCache(_client, new AdvoCacheDistributedCacheOptions { KeyPrefix = _prefix, Time = new StalledTimers(_clock) });
+        await cache.SetAsync("k", Value, Minute);
+        await Eventually.Until("the other has it", () => EndFor(_otherClient) > 0);
+        _clock.Advance(TimeSpan.FromSeconds(1));
+        Assert.Equal(Value, await _other.GetAsync("k"));
+        _clock.Advance(TimeSpan.FromSeconds(9));
+        Assert.Equal(Value, await cache.GetAsync("k"));
+        _clock.Advance(TimeSpan.FromSeconds(5));
+        await Eventually.Until("the other has told of its use", () => EndFor(_client) == start + 61_000);
+
+        _clock.Advance(TimeSpan.FromSeconds(50));
+
+        Assert.Equal(Value, await cache.GetAsync("k"));
+    }
+
+    [Fact]
+    public async Task A_reader_that_is_held_up_while_the_value_is_renewed_finds_it()
+    {
+        var time = new HeldUp(_clock);
+        using var cache = new AdvoCacheDistributedCache(_client, new AdvoCacheDistributedCacheOptions { KeyPrefix = _prefix, Time = time });
+        await cache.SetAsync("k", Value, Minute);
+        time.Meanwhile = () =>
+        {
+            _clock.Advance(TimeSpan.FromSeconds(20));
+            cache.Refresh("k");
+            _clock.Advance(TimeSpan.FromSeconds(50));
+        };
+
+        Assert.Equal(Value, await cache.GetAsync("k"));
+    }
+
+    [Fact]
+    public async Task A_newer_value_of_a_key_is_told_of_though_an_older_one_waits_for_its_quarter()
+    {
         await _cache.SetAsync("k", Value, new() { SlidingExpiration = TimeSpan.FromHours(1) });
+        _clock.Advance(TimeSpan.FromSeconds(1));
         Assert.Equal(Value, await _cache.GetAsync("k"));
+        var start = Now();
         await _cache.SetAsync("k", [9], Minute);
         _clock.Advance(TimeSpan.FromSeconds(10));
         Assert.Equal([9], await _cache.GetAsync("k"));
@@ -217,7 +258,7 @@ public sealed class RenewalTests : IDisposable
         var start = Now();
         var time = new HeldUp(_clock);
         using var cache = new AdvoCacheDistributedCache(_client, new AdvoCacheDistributedCacheOptions { KeyPrefix = _prefix, Time = time });
-        await cache.SetAsync("k", Value, Minute);
+        await cache.SetAsync("k", Value, new() { SlidingExpiration = TimeSpan.FromHours(1) });
         time.Meanwhile = () =>
         {
             cache.Set("k", [9], Minute);
@@ -336,6 +377,44 @@ public sealed class RenewalTests : IDisposable
         await Eventually.Until("it is renewed", () => EndFor(client) == used + 60_000);
     }
 
+    [Fact]
+    public async Task A_use_counts_though_a_removal_that_fails_hides_the_value_at_the_end_of_its_quarter()
+    {
+        await using var node = await RelayedNode.StartAsync();
+        await using var client = AdvoCacheClient.Start(NodeFixture.OptionsFor(node.Relayed, _prefix) with { RequestTimeout = TimeSpan.FromSeconds(2) });
+        await client.WaitUntilLoadedAsync().WaitAsync(NodeProcess.ReadyTimeout);
+        using var cache = new AdvoCacheDistributedCache(client, new() { KeyPrefix = _prefix, Time = _clock });
+        await cache.SetAsync("k", Value, Minute);
+        _clock.Advance(TimeSpan.FromSeconds(10));
+        Assert.Equal(Value, await cache.GetAsync("k"));
+        node.Relay.Cut();
+        await Eventually.Until("the client knows", () => client.State == ConnectionState.Reconnecting);
+
+        var removal = cache.RemoveAsync("k");
+        _clock.Advance(TimeSpan.FromSeconds(5));
+        await Assert.ThrowsAsync<AdvoCacheException>(() => removal);
+
+        _clock.Advance(TimeSpan.FromSeconds(50));
+        Assert.Equal(Value, await cache.GetAsync("k"));
+    }
+
+    [Fact]
+    public async Task A_use_that_can_never_be_told_is_not_tried_again()
+    {
+        var client = await AdvoCacheClient.ConnectAsync(NodeFixture.OptionsFor(_node, _prefix));
+        var warnings = new CountedWarnings();
+        using var cache = new AdvoCacheDistributedCache(client, new() { KeyPrefix = _prefix, Time = _clock }, warnings);
+        await cache.SetAsync("k", Value, Minute);
+        _clock.Advance(TimeSpan.FromSeconds(10));
+        Assert.Equal(Value, await cache.GetAsync("k"));
+        await client.DisposeAsync();
+
+        for (var second = 0; second < 120; second++)
+            _clock.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.Equal(1, warnings.Count);
+    }
+
     private static Task CollectedAsync(WeakReference<byte[]> stored) => Eventually.Until("it is gone", () =>
     {
         GC.Collect();
@@ -377,6 +456,17 @@ public sealed class RenewalTests : IDisposable
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) => clock.CreateTimer(callback, state, dueTime, period);
     }
 
+    private sealed class CountedWarnings : ILogger<AdvoCacheDistributedCache>
+    {
+        internal int Count { get; private set; }
+
+        public IDisposable? BeginScope<TState>(TState state) where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
+
+        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) => Count++;
+    }
+
     private sealed class CountedTimers(FakeTimeProvider clock) : TimeProvider
     {
         internal int Timers { get; private set; }
@@ -388,6 +478,14 @@ public sealed class RenewalTests : IDisposable
             Timers++;
             return clock.CreateTimer(callback, state, dueTime, period);
         }
+    }
+
+    /// <summary>The thread that runs timers is held up for good.</summary>
+    private sealed class StalledTimers(FakeTimeProvider clock) : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => clock.GetUtcNow();
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) => clock.CreateTimer(static _ => { }, state, dueTime, period);
     }
 
     /// <summary>Whoever sets a timer has been held up for as long as it meant to wait.</summary>
