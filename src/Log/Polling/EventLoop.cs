@@ -34,7 +34,7 @@ internal sealed class EventLoop : IDisposable
     /// <summary>Of what was left for later, how much follows in a row behind what is being done.</summary>
     private int _following;
 
-    internal EventLoop(string name) => new Thread(Run) { IsBackground = true, Name = name }.UnsafeStart();
+    internal EventLoop(string name, TimeProvider time) => new Thread(() => Run(time)) { IsBackground = true, Name = name }.UnsafeStart();
 
     /// <summary>The one whose thread calls, if any.</summary>
     internal static EventLoop? Current => _current;
@@ -120,7 +120,7 @@ internal sealed class EventLoop : IDisposable
 
     public void Dispose() => _isDisposed = true;
 
-    private void Run()
+    private void Run(TimeProvider time)
     {
         _current = this;
         using (_group)
@@ -131,7 +131,7 @@ internal sealed class EventLoop : IDisposable
             {
                 var events = Wait(maySleep);
                 var began = Stopwatch.GetTimestamp();
-                _watchdog?.Feed(Stopwatch.GetElapsedTime(0, began));
+                _watchdog?.Feed(time.GetElapsedTime(0));
                 maySleep = Serve(events, began);
                 Volatile.Write(ref _busyTicks, _busyTicks + Stopwatch.GetTimestamp() - began);
             }

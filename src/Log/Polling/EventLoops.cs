@@ -12,10 +12,12 @@ public sealed class EventLoops : IDisposable
     private uint _streams;
 
     /// <param name="count">How many serve clients.</param>
-    public EventLoops(int count)
+    /// <param name="time">By which the loops pace their watchdogs; null: the system's.</param>
+    public EventLoops(int count, TimeProvider? time = null)
     {
-        _forClients = OperatingSystem.IsLinux() ? [.. Enumerable.Range(1, count).Select(static number => new EventLoop($"loop {number}"))] : [];
-        ForRaft = _forClients.Length > 1 ? new("loop of Raft") : _forClients.FirstOrDefault();
+        time ??= TimeProvider.System;
+        _forClients = OperatingSystem.IsLinux() ? [.. Enumerable.Range(1, count).Select(number => new EventLoop($"loop {number}", time))] : [];
+        ForRaft = _forClients.Length > 1 ? new("loop of Raft", time) : _forClients.FirstOrDefault();
     }
 
     public static EventLoops None { get; } = new(0);

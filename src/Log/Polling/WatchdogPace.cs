@@ -1,12 +1,13 @@
 namespace AdvoCache.Log;
 
 /// <summary>
-/// When a loop sets the timer of its <see cref="Watchdog"/>. A timer that runs out costs a waking, so it is not set where that is usual: between sparse requests, and under long rounds.
+/// When a loop sets the timer of its <see cref="Watchdog"/>. A timer that runs out costs a waking, so it is not set where that is usual: between sparse requests, under long rounds, and on a full machine.
 /// Invariant: it runs out at most once in <see cref="FeedingsPerMiss"/> feedings, after the first few. For one thread.
 /// </summary>
 internal sealed class WatchdogPace
 {
-    internal const int FeedingsPerMiss = 8;
+    /// <summary>About 20 ms. A loop that is held up more often shares full processors, and there each move costs throughput (docs/adr/0133).</summary>
+    internal const int FeedingsPerMiss = 64;
 
     /// <summary>A thread that is in the way may hold up the loop, then its clients, and then the loop again.</summary>
     internal const int MissesAtOnce = 3;

@@ -12,8 +12,11 @@ public sealed class EventLoopTests : IDisposable
     private const int Pipeline = ReadGroup.FewGets + 1;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
-    private readonly EventLoops _loops = new(1);
+    private readonly FakeTimeProvider _watchdogsClock = new();
+    private readonly EventLoops _loops;
     private readonly List<IDisposable> _opened = [];
+
+    public EventLoopTests() => _loops = new(1, _watchdogsClock);
 
     public void Dispose()
     {
@@ -69,7 +72,9 @@ public sealed class EventLoopTests : IDisposable
 
         void Again(object state)
         {
-            if (++rounds % 20_000 == 0)
+            // By the system's clock a loop on a busy machine is held up too often to be watched.
+            _watchdogsClock.Advance(WatchdogPace.FeedEvery);
+            if (++rounds % 1_000 == 0)
                 Thread.Sleep(WatchdogPace.Limit * 5);
             EventLoop.Later(Again, state);
         }

@@ -5,6 +5,8 @@ namespace AdvoCache.Tests.Log.Polling;
 
 public sealed class WatchdogPaceTests
 {
+    private const int UntilNoMissCounts = 10_000;
+
     private static readonly TimeSpan Short = WatchdogPace.FeedEvery / 10;
     private static readonly TimeSpan Stall = TimeSpan.FromMilliseconds(4);
 
@@ -14,7 +16,7 @@ public sealed class WatchdogPaceTests
     [Fact]
     public void Under_load_the_timer_is_set_at_its_pace_however_short_the_rounds_are()
     {
-        SettingsOf(1_000, Short);
+        SettingsOf(UntilNoMissCounts, Short);
         Assert.Equal(100, SettingsOf(1_000, Short));
         Assert.Equal(100, SettingsOf(100, WatchdogPace.Limit));
     }
@@ -27,9 +29,16 @@ public sealed class WatchdogPaceTests
     }
 
     [Fact]
+    public void A_loop_that_is_held_up_a_hundred_times_a_second_never_sets_it()
+    {
+        for (var holdUp = 0; holdUp < 100; holdUp++)
+            Assert.Equal(0, SettingsOf(1, TimeSpan.FromMilliseconds(1)) + SettingsOf(30, WatchdogPace.FeedEvery));
+    }
+
+    [Fact]
     public void It_is_set_through_a_few_stalls_in_a_row_and_soon_after_many()
     {
-        SettingsOf(1_000, Short);
+        SettingsOf(UntilNoMissCounts, Short);
         Assert.Equal(WatchdogPace.MissesAtOnce - 1, SettingsOf(1_000, Stall));
         SettingsOf(WatchdogPace.FeedingsPerMiss, WatchdogPace.FeedEvery);
         Assert.Equal(10, SettingsOf(10, WatchdogPace.FeedEvery));
@@ -41,7 +50,7 @@ public sealed class WatchdogPaceTests
         var (pace, now, isSet, feedings, misses) = (new WatchdogPace(), TimeSpan.Zero, false, 0, 0);
         foreach (var timely in timelyBetweenStalls)
         {
-            for (var round = 0; round < timely % 12; round++, feedings++)
+            for (var round = 0; round < timely % (WatchdogPace.FeedingsPerMiss * 3 / 2); round++, feedings++)
                 isSet = pace.SetsTimer(now += WatchdogPace.FeedEvery);
             misses += isSet ? 1 : 0;
             isSet = pace.SetsTimer(now += Stall);
