@@ -107,9 +107,13 @@ public sealed partial class SheetStore
     internal long RemoveWhere(Sheet sheet, ReadOnlySpan<byte> affix, AffixMatch matches)
     {
         var slots = AffixSearch.Find(sheet.Entries, affix, matches);
-        var live = 0L;
-        foreach (var slot in slots)
-            live += sheet.Entries[slot].ExpiresAt > Now ? 1 : 0;
+        var live = slots.Length;
+        // Mostly none has ended, and each slot is a wait for memory.
+        if (sheet.Entries.FirstEnd.At <= Now)
+        {
+            foreach (var slot in slots)
+                live -= sheet.Entries[slot].ExpiresAt > Now ? 0 : 1;
+        }
         SizeBytes -= sheet.Entries.SizeBytes;
         sheet.Entries.Remove(slots);
         SizeBytes += sheet.Entries.SizeBytes;

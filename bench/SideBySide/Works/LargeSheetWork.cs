@@ -8,6 +8,8 @@ namespace AdvoCache.Bench.Works;
 /// <summary>One tenant has a million entries, and something looks at all of them. How long does another tenant's slowest set wait?</summary>
 internal static class LargeSheetWork
 {
+    private const int ValueBytes = 100;
+
     private static readonly Meter Counting = new(TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(5));
     private static readonly TimeSpan AskedAfter = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Settles = TimeSpan.FromSeconds(2);
@@ -33,7 +35,10 @@ internal static class LargeSheetWork
         await MeasureAsync("at rest", target, results, static () => Task.CompletedTask);
         await MeasureAsync("that are opened", target, results, () => Task.Run(() => OpenWork.Open(target, number)));
         await MeasureAsync("of which 111 are deleted by prefix", target, results, () => DeleteAsync("k1234", 111));
-        await MeasureAsync("that are all deleted by prefix", target, results, () => DeleteAsync("k", MemoryWork.Entries - 111));
+        // Longer values get new records, as keys do that were evicted and come back.
+        await FillAndUseAsync(target, number, ValueBytes + 4);
+        await MeasureAsync("that have moved, of which 111 are deleted by prefix", target, results, () => DeleteAsync("k4321", 111));
+        await MeasureAsync("that have moved, and are all deleted by prefix", target, results, () => DeleteAsync("k", MemoryWork.Entries - 111));
 
         async Task DeleteAsync(string prefix, int keys)
         {
@@ -46,17 +51,23 @@ internal static class LargeSheetWork
     private static async Task<int> StartFilledAsync(AdvoCacheTarget target)
     {
         await target.StartAsync();
-        var (relay, number, mix, payload) = (new RelayLoad(), Meter.NextRun, new RequestMix(100, MemoryWork.Entries, 1), new Payload(100));
+        var number = Meter.NextRun;
+        await FillAndUseAsync(target, number, ValueBytes);
+        return number;
+    }
+
+    /// <summary>Sets all keys, then as many at random: in a cache that is used, the order of use is not the one in memory.</summary>
+    private static async Task FillAndUseAsync(AdvoCacheTarget target, int number, int laterValueBytes)
+    {
+        var (relay, mix) = (new RelayLoad(), new RequestMix(100, MemoryWork.Entries, 1));
         using var run = new LoadRun();
         run.Open(client => target.Client(number, client, relay));
-        Meter.Fill(run, mix, payload, relay);
-        // In a cache that is used, the order of use is not the one in memory.
-        var shuffle = new ClosedLoop(run, mix, payload, depth: 64);
+        Meter.Fill(run, mix, new(ValueBytes), relay);
+        var shuffle = new ClosedLoop(run, mix, new(laterValueBytes), depth: 64);
         relay.To = shuffle;
         shuffle.Latencies.Start();
         run.Run(shuffle, Timeout.InfiniteTimeSpan, () => shuffle.Latencies.Count >= MemoryWork.Entries);
         await Task.Delay(Settles);
-        return number;
     }
 
     private static async Task MeasureAsync(string what, AdvoCacheTarget target, Results results, Func<Task> ask, params Increase[] watched)

@@ -9,12 +9,9 @@ namespace AdvoCache.Core;
 /// </summary>
 internal static class AffixSearch
 {
-    /// <summary>On the way from match to match one slot in so many is a stop too, so that the way has many pieces however few they are.</summary>
-    private const int SlotsPerStop = 256;
-
     /// <summary>Their slots.</summary>
     internal static ReadOnlySpan<int> Find(LruMap entries, ReadOnlySpan<byte> affix, AffixMatch matches)
-        => CollectionsMarshal.AsSpan(entries.IsSparse ? FindByUse(entries, affix, matches) : FindBySlot(entries, affix, matches));
+        => entries.IsSparse ? CollectionsMarshal.AsSpan(FindByUse(entries, affix, matches)) : FindInMemoryOrder(entries, affix, matches);
 
     private static List<int> FindByUse(LruMap entries, ReadOnlySpan<byte> affix, AffixMatch matches)
     {
@@ -27,61 +24,28 @@ internal static class AffixSearch
         return found;
     }
 
-    /// <summary>Looks at them as they lie in memory, then puts the matches in order by a copy of the links (docs/adr/0075).</summary>
-    private static List<int> FindBySlot(LruMap entries, ReadOnlySpan<byte> affix, AffixMatch matches)
+    /// <summary>Reads records and slots as they lie in memory, then puts the matches in order by a copy of the links (docs/adr/0075 and 0134).</summary>
+    private static int[] FindInMemoryOrder(LruMap entries, ReadOnlySpan<byte> affix, AffixMatch matches)
     {
+        var records = entries.Search(affix, matches);
+        if (records.IsEmpty)
+            return [];
         var colder = ArrayPool<int>.Shared.Rent(entries.SlotCount);
         var isMatch = new BitArray(entries.SlotCount);
-        List<int> stops = [];
         var count = 0;
         for (var slot = 0; slot < entries.SlotCount; slot++)
         {
             ref readonly var entry = ref entries[slot];
-            colder[slot] = entry.Colder;
-            if (entry.Content.IsNone)
+            colder[slot] = entry.Content.IsNone ? ListRanking.Unlisted : entry.Colder;
+            if (!records.Contains(entry.Content))
                 continue;
-            if (matches(entries.ContentIn(slot).Key, affix))
-            {
-                isMatch[slot] = true;
-                count++;
-            }
-            if (IsStop(slot, isMatch))
-                stops.Add(slot);
+            isMatch[slot] = true;
+            count++;
         }
-        if (count > 0)
-            LinkStops(CollectionsMarshal.AsSpan(stops), colder, isMatch);
-        var found = new List<int>(count);
-        for (var slot = entries.HottestSlot; found.Count < count; slot = colder[slot])
-        {
-            if (isMatch[slot])
-                found.Add(slot);
-        }
+        var found = count == 0 ? [] : ListRanking.InOrder(entries.HottestSlot, colder.AsSpan(0, entries.SlotCount), isMatch, count);
         ArrayPool<int>.Shared.Return(colder);
         return found;
     }
-
-    /// <summary>
-    /// Has the link of each stop lead to the next stop. A step is taken from all of them before the next, so that they wait for memory together
-    /// (list ranking by sublists: Helman and JáJá, ALENEX 1999).
-    /// </summary>
-    private static void LinkStops(Span<int> unlinked, int[] colder, BitArray isMatch)
-    {
-        while (!unlinked.IsEmpty)
-        {
-            var left = 0;
-            foreach (var stop in unlinked)
-            {
-                var next = colder[stop];
-                if (next == EntrySlot.None || IsStop(next, isMatch))
-                    continue;
-                colder[stop] = colder[next];
-                unlinked[left++] = stop;
-            }
-            unlinked = unlinked[..left];
-        }
-    }
-
-    private static bool IsStop(int slot, BitArray isMatch) => slot % SlotsPerStop == 0 || isMatch[slot];
 }
 
 internal delegate bool AffixMatch(ReadOnlySpan<byte> key, ReadOnlySpan<byte> affix);

@@ -10,9 +10,13 @@ namespace AdvoCache.Core;
 /// </summary>
 internal sealed class ContentPages
 {
+    /// <summary>Of an empty key with an empty value.</summary>
+    internal const int MinRecordBytes = Header.Bytes;
+
     private const int FirstPageBytes = 256;
     private const int PageBytes = 64 * 1024;
     private const int CacheLineBytes = 64;
+    private const int RecordsAhead = 8;
 
     /// <summary>A longer record has a page of its own.</summary>
     private const int MaxSharedBytes = PageBytes / 8;
@@ -34,6 +38,9 @@ internal sealed class ContentPages
 
     /// <summary>Of records that share pages.</summary>
     private long _liveBytes;
+
+    /// <summary>A sum that means nothing: without it the compiler could leave the reads out.</summary>
+    private int _readAhead;
 
     /// <summary>No page has the number 0, so that no place is the default.</summary>
     internal ContentPages() => _pages[_pages.Add()].Bytes = [];
@@ -65,6 +72,27 @@ internal sealed class ContentPages
         for (var page = 0; page < pages.Length; page++)
             pages[page] = _pages[page].Bytes;
         return pages;
+    }
+
+    /// <summary>The records whose keys match, also some that were given up. All are read as they lie in memory.</summary>
+    internal PlaceSet Search(ReadOnlySpan<byte> affix, AffixMatch matches)
+    {
+        var found = new PlaceSet(_pages.Count);
+        for (var number = 0; number < _pages.Count; number++)
+        {
+            var page = _pages[number];
+            for (var offset = 0; offset < page.Used;)
+            {
+                var header = HeaderAt(page.Bytes, offset);
+                var length = Header.Bytes + header.Room;
+                // Only a record says where the next begins. The later ones are probably as long.
+                _readAhead += ByteOrZero(page.Bytes, offset + (RecordsAhead * length));
+                if (matches(page.Bytes.AsSpan(offset + Header.Bytes, header.KeyLength), affix))
+                    found.Add(new(number, offset));
+                offset += length;
+            }
+        }
+        return found;
     }
 
     /// <summary>Copies both to a new record.</summary>

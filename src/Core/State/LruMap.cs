@@ -18,12 +18,12 @@ public sealed class LruMap : IEntrySlots
     /// <summary>A sweep passes about so many slots in the time that it takes to remove one entry by itself.</summary>
     private const int SweptSlotsPerRemoval = 5;
 
-    private readonly ContentPages _contents = new();
-    private EntrySlots _slots;
+    private ContentPages _contents = new();
+    private EntrySlots _slots = new();
     private KeyTable _byKey;
     private LruList _byUse;
     private EndOrder _ends;
-    private List<int> _freeSlots;
+    private List<int> _freeSlots = [];
     private Loan? _lent;
 
     /// <summary>What was set up to here counts as lent for good, because it was lent again before it was returned.</summary>
@@ -116,6 +116,9 @@ public sealed class LruMap : IEntrySlots
     /// <summary>See <see cref="ContentPages.ReadAhead"/>.</summary>
     internal int ReadAhead(ContentPlace place) => _contents.ReadAhead(place);
 
+    /// <summary>See <see cref="ContentPages.Search"/>.</summary>
+    internal PlaceSet Search(ReadOnlySpan<byte> affix, AffixMatch matches) => _contents.Search(affix, matches);
+
     /// <summary>That keys and values lie in now, by their numbers.</summary>
     internal byte[][] Pages() => _contents.Pages();
 
@@ -161,16 +164,19 @@ public sealed class LruMap : IEntrySlots
     /// <summary>The same for the entries in these slots, which become free in this order.</summary>
     internal void Remove(ReadOnlySpan<int> slots)
     {
-        if (slots.Length > SlotCount / SweptSlotsPerRemoval)
+        if (slots.Length <= SlotCount / SweptSlotsPerRemoval)
+            RemoveEach(slots);
+        else if (slots.Length < Count)
             Sweep(slots);
         else
-            RemoveEach(slots);
+            Clear(slots);
     }
 
     /// <summary>Moves the entries to new tables without free slots, the hottest to the first. Copies under way keep the old ones.</summary>
     internal void Shrink()
     {
         var (former, hottest) = (_slots, HottestSlot);
+        (_slots, _freeSlots) = (new(), []);
         BeginTables(OrderStamp);
         for (var from = hottest; from != None; from = former[from].Colder)
         {
@@ -215,14 +221,13 @@ public sealed class LruMap : IEntrySlots
         return Count == used && _byKey.HasEachKeyOnce();
     }
 
-    [MemberNotNull(nameof(_slots), nameof(_byKey), nameof(_byUse), nameof(_ends), nameof(_freeSlots))]
+    /// <summary>Of slots that are all empty.</summary>
+    [MemberNotNull(nameof(_byKey), nameof(_byUse), nameof(_ends))]
     private void BeginTables(long orderStamp)
     {
-        _slots = new();
         _byKey = new(_slots, _contents);
         _byUse = new(_slots, orderStamp);
         _ends = new(_slots);
-        _freeSlots = [];
     }
 
     /// <summary>While restoring: whether the slot was neither filled nor listed as free; a free one is marked as not queued.</summary>
@@ -296,6 +301,16 @@ public sealed class LruMap : IEntrySlots
                 _contents.Move(ref _slots.Change(slot).Content);
         }
         EmptySparsePages();
+    }
+
+    /// <summary>The same where none stays: no entry is taken out of anything (docs/adr/0134).</summary>
+    private void Clear(ReadOnlySpan<int> slots)
+    {
+        for (var slot = 0; slot < SlotCount; slot++)
+            _slots.Change(slot) = default;
+        _freeSlots.AddRange(slots);
+        (_contents, Bytes) = (new(), 0);
+        BeginTables(OrderStamp);
     }
 
     /// <summary>Takes the entry out of all but the table of keys.</summary>

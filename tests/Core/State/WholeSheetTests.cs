@@ -18,12 +18,22 @@ public sealed class WholeSheetTests
     {
         var scene = Shuffled(had, left);
         foreach (var prefix in new[] { "none", "k256", "k0", "k17", "k2", "" })
+            AssertDeletesHottestFirst(scene, prefix);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(200)]
+    [InlineData(20_000)]
+    public void Keys_are_found_among_records_of_any_length_that_have_moved_or_were_given_up(int longestValue)
+    {
+        var (scene, random) = (Shuffled(had: 0, left: 0), new Random(longestValue));
+        foreach (var prefix in new[] { "17", "3", "", "5", "999", "" })
         {
-            var keys = scene.Keys().ToLookup(key => key.StartsWith(prefix, StringComparison.Ordinal));
-            int[] free = [.. scene.Sheet.Entries.FreeSlots, .. keys[true].Select(key => scene.Touched(key).Slot)];
-            Assert.Equal(keys[true].Count(), scene.When(Order.DeleteByPrefix(prefix), Ann).Reply.Number);
-            Assert.Equal(keys[false], scene.Keys());
-            Assert.Equal(free, scene.Sheet.Entries.FreeSlots);
+            for (var sets = 0; sets < 2000; sets++)
+                scene.When(Order.Set(sets == 1000 ? "" : $"{random.Next(1000)}", new string('1', random.Next(longestValue))), Ann);
+            scene.When(Order.Delete("999"), Ann);
+            AssertDeletesHottestFirst(scene, prefix);
         }
     }
 
@@ -69,6 +79,7 @@ public sealed class WholeSheetTests
     [InlineData("ends")]
     [InlineData("deletes")]
     [InlineData("a sweep")]
+    [InlineData("clearing")]
     [InlineData("shrinking")]
     public void A_large_sheet_may_change_between_the_steps_in_which_its_links_are_copied(string by)
     {
@@ -95,6 +106,8 @@ public sealed class WholeSheetTests
                 scene.When(Order.DeleteByPrefix($"k{step + 1}1"), Ann);
             if (by is "a sweep")
                 scene.When(Order.DeleteByPrefix($"k{step + 1}"), Ann);
+            if (by is "clearing")
+                scene.When(Order.DeleteByPrefix(""), Ann);
             if (by is "shrinking")
                 scene.When(new ShrinkSheet(scene.Sheet.Number));
             for (var sets = 0; sets < (by is "nothing" ? 0 : ThreeSteps / 2); sets++)
@@ -140,6 +153,24 @@ public sealed class WholeSheetTests
         for (var key = 0; key < 3000; key += 100)
             Assert.Equal(value + key, scene.Value($"stays{key}"));
         Assert.InRange(scene.Sheet.Entries.PageBytes, 30_000, 2 * 64 * 1024);
+    }
+
+    [Fact]
+    public void A_sheet_whose_keys_all_go_at_once_keeps_no_page()
+    {
+        var scene = Shuffled(had: 3000, left: 2500);
+        scene.When(Order.DeleteByPrefix("k"), Ann);
+        Assert.Equal((0, 0), (scene.Sheet.Entries.PageBytes, scene.Store.SizeBytes));
+        Assert.Empty(scene.At(100).Events);
+    }
+
+    private static void AssertDeletesHottestFirst(Scene scene, string prefix)
+    {
+        var keys = scene.Keys().ToLookup(key => key.StartsWith(prefix, StringComparison.Ordinal));
+        int[] free = [.. scene.Sheet.Entries.FreeSlots, .. keys[true].Select(key => scene.Touched(key).Slot)];
+        Assert.Equal(keys[true].Count(), scene.When(Order.DeleteByPrefix(prefix), Ann).Reply.Number);
+        Assert.Equal(keys[false], scene.Keys());
+        Assert.Equal(free, scene.Sheet.Entries.FreeSlots);
     }
 
     private static List<(string, string, Moment)> WalkLive(Scene scene)
