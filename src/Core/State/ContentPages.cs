@@ -84,12 +84,11 @@ internal sealed class ContentPages
             for (var offset = 0; offset < page.Used;)
             {
                 var header = HeaderAt(page.Bytes, offset);
-                var length = Header.Bytes + header.Room;
                 // Only a record says where the next begins. The later ones are probably as long.
-                _readAhead += ByteOrZero(page.Bytes, offset + (RecordsAhead * length));
+                _readAhead += ByteOrZero(page.Bytes, offset + (RecordsAhead * header.RecordBytes));
                 if (matches(page.Bytes.AsSpan(offset + Header.Bytes, header.KeyLength), affix))
                     found.Add(new(number, offset));
-                offset += length;
+                offset += header.RecordBytes;
             }
         }
         return found;
@@ -125,7 +124,7 @@ internal sealed class ContentPages
     internal void Remove(ContentPlace place)
     {
         ref var page = ref _pages[place.Page];
-        var length = Header.Bytes + HeaderAt(page.Bytes, place.Offset).Room;
+        var length = HeaderAt(page.Bytes, place.Offset).RecordBytes;
         var isNoted = IsSparse(place.Page);
         page.Live -= length;
         if (length <= MaxSharedBytes)
@@ -159,7 +158,7 @@ internal sealed class ContentPages
     /// <summary>The first record of a page, and the one behind another; none behind the last. Those that were given up are among them, unless all were.</summary>
     internal bool TryMoveNext(int page, ref ContentPlace place)
     {
-        var next = place.IsNone ? 0 : place.Offset + Header.Bytes + HeaderAt(_pages[page].Bytes, place.Offset).Room;
+        var next = place.IsNone ? 0 : place.Offset + HeaderAt(_pages[page].Bytes, place.Offset).RecordBytes;
         place = new(page, next);
         return next < _pages[page].Used && _pages[page].Live > 0;
     }
@@ -251,6 +250,9 @@ internal sealed class ContentPages
 
         /// <summary>For both together.</summary>
         internal int Room;
+
+        /// <summary>From its start to that of the next record.</summary>
+        internal readonly int RecordBytes => Bytes + Room;
     }
 }
 
