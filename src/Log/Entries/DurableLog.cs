@@ -503,8 +503,8 @@ internal sealed class DurableLog : IAsyncDisposable
     /// </summary>
     private void ThrowIfGivenUp(long index, long leadersTerm)
     {
-        // A leader that was restarted may not know the term of the entry before its first, and tells 0.
-        if (index > LastCommittedEntryIndex || index < _entries.First || leadersTerm == 0 || _entries.TermOf(index) == leadersTerm)
+        // A leader that was restarted may not know the term of the entry before its first.
+        if (index > LastCommittedEntryIndex || index < _entries.First || leadersTerm == SegmentedLog.UnknownTerm || _entries.TermOf(index) == leadersTerm)
             return;
         var givenUp = DamagedLogException.GivenUp(index);
         Fail(givenUp);

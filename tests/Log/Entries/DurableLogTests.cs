@@ -162,16 +162,31 @@ public sealed class DurableLogTests : IDisposable
         Assert.Equal("1, 1, 1", await TermsOf(log, from: 1, to: 3));
     }
 
-    /// <summary>After a restart its log may begin behind the entry, and it tells no term then.</summary>
     [Fact]
     public async Task A_leader_that_has_forgotten_the_term_of_a_committed_entry_is_followed()
     {
         await using var log = await Open("node");
         await Append(log, first: 1, count: 2);
         await log.ForRaft.CommitAsync(2, CancellationToken.None);
-        var (message, entries) = Message(after: 2, afterTerm: 0, count: 1, term: 1);
+        await log.Promises.UpdateTermAsync(2, resetLastVote: true);
+        var (message, entries) = await MessageOfRestartedLeader();
+
         Assert.True(log.TryFollow(message, entries, out var last, out _));
         Assert.Equal(3, last);
+    }
+
+    /// <summary>The founder of a cluster that has grown from one node led in term 0.</summary>
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task A_forgotten_term_agrees_with_no_entry_that_is_not_committed(long term)
+    {
+        await using var log = await Open("node");
+        await Append(log, first: 1, count: 2, term);
+        await log.Promises.UpdateTermAsync(2, resetLastVote: true);
+        var (message, entries) = await MessageOfRestartedLeader();
+
+        Assert.False(log.TryFollow(message, entries, out _, out _));
     }
 
     /// <summary>The rest may be of an earlier leader, whatever the present one has at those indexes.</summary>
@@ -418,6 +433,27 @@ public sealed class DurableLogTests : IDisposable
         for (var i = 0; i < count; i++)
             RaftMessage.Add(entries, term, Codec.Entries.Of(new Moment(at)));
         return (new(RaftRequest.Append, term, after, afterTerm, Committed: 0), entries.WrittenSpan.ToArray());
+    }
+
+    /// <summary>With entry 3, in term 2. Its files begin with that entry, and its snapshot is of it: so nothing tells it the term of the one before.</summary>
+    private async Task<(RaftMessage Message, byte[] Entries)> MessageOfRestartedLeader()
+    {
+        var files = new SegmentedLog(Path.Combine(_folder.Child("leader"), DurableLog.EntriesFolder), snapshotIndex: 2, snapshotTerm: 1, static failure => Assert.Fail(failure.Message));
+        files.Append(term: 1, Codec.Entries.Of(new Moment(1)), committed: 2, unread: 0);
+        files.WriteOut();
+        files.Close();
+        using (var promises = new TermFile(_folder.Child("leader"), static failure => Assert.Fail(failure.Message)))
+            await promises.UpdateTermAsync(2, resetLastVote: true);
+        var snapshots = new SnapshotStore(_folder.Child("leader snapshots"), new(long.MaxValue), Quiet.Logger);
+        snapshots.Take(new(), entry: 3, term: 1);
+        await snapshots.Idle;
+        snapshots.ShowNewest();
+
+        await using var leader = await Open("leader", snapshots: snapshots);
+        var frame = new ArrayBufferWriter<byte>();
+        Assert.True(leader.TryWriteMessage(frame, RaftRequest.Append, term: 2, after: 2, int.MaxValue, completesMajority: false, out _, out _));
+        var bytes = RaftMessage.End(frame)[RaftConnection.LengthBytes..];
+        return (RaftMessage.Read(bytes), bytes[RaftMessage.HeaderBytes..].ToArray());
     }
 
     private static async Task<string> TermsOf(DurableLog log, long from, long to)
