@@ -15,9 +15,9 @@ internal sealed class OneOfThree : IAsyncDisposable
         Options = OptionsOf("n1", _folder.Path) with { Loops = new(loops) };
         Members = MemberDirectory.Open(Options);
         Peers = new(Members, Options.Secret);
-        var store = new ReplicatedStore(Submissions, new(_folder.Child("snapshots"), new(long.MaxValue), Quiet.Logger), new(TimeProvider.System), Quiet.Logger);
+        Store = new(Submissions, new(_folder.Child("snapshots"), new(long.MaxValue), Quiet.Logger), new(TimeProvider.System), Quiet.Logger);
         var volume = new VolumeGuard(static () => long.MaxValue, static () => true, TimeProvider.System, Quiet.Logger);
-        Log = new(_folder.Child("log"), store, volume, static _ => { }, onDisk ? _ => _maySync.Wait() : null) { Committed = Submissions.Work.Release };
+        Log = new(_folder.Child("log"), Store, volume, static _ => { }, onDisk ? _ => _maySync.Wait() : null) { Committed = Submissions.Work.Release };
         Raft = new(Options, RaftListener.Bind(new(Options.RaftBind, Options.RaftPort)), Log, Members.Table, Peers, Quiet.Loggers);
     }
 
@@ -28,6 +28,8 @@ internal sealed class OneOfThree : IAsyncDisposable
     internal RaftPeers Peers { get; }
 
     internal SubmissionQueue Submissions { get; } = new(TimeProvider.System, TimeSpan.FromSeconds(5));
+
+    internal ReplicatedStore Store { get; }
 
     internal DurableLog Log { get; }
 

@@ -8,7 +8,7 @@ namespace AdvoCache.Log;
 /// What a node does for others that have no log: tells what it is itself, and as the leader
 /// lets them in. Letting in is safe because the change that gives the joining node its new incarnation is committed without it, by a
 /// majority of nodes in this leader's term: so no later term can hold a vote of its former self, and everything that its former self may
-/// have acknowledged is on this leader's medium when that change shuts it out, and goes into the state that it gets.
+/// have acknowledged is in this leader's log when that change shuts it out, and goes into the state that it gets.
 /// </summary>
 internal sealed class JoinServer(
     MemberDirectory members, RaftPeers peers, DurableLog log, ReplicatedStore store, LogRetention retention, MembershipChanges changes, Func<bool> isLeading, ILogger logger)
@@ -39,8 +39,8 @@ internal sealed class JoinServer(
             await link.SendAsync(LinkHandshake.Refused(problem), token);
             return;
         }
-        // What the node's former self has helped to commit may not be applied yet, nor known here to be committed (docs/adr/0055).
-        await log.WaitForApplyAsync(log.LastSyncedEntryIndex, token);
+        // What the node's former self has helped to commit may not be known here to be committed (docs/adr/0055), nor even synced.
+        await log.WaitForApplyAsync(log.LastEntryIndex, token);
         await Task.Yield(); // off the socket's thread, on which Raft may wait, and off the applier's
         var (state, entry, entryTerm) = store.BeginCopy();
         using (state)
