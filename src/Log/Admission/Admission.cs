@@ -6,7 +6,7 @@ namespace AdvoCache.Log;
 
 /// <summary>
 /// How a node without a log gets its part in the cluster. It must not vote as if it had never promised anything: so it keeps its Raft port
-/// closed and asks the other members. When all of them answer and none has a log either, they found the cluster together. Otherwise a
+/// closed and asks the other members. When all of them answer, none has a log either and all name the same members, they found the cluster together. Otherwise a
 /// leader has to let it in. Raft, Ongaro 2014, has no such step: it takes for granted that a log outlives its node.
 /// </summary>
 internal sealed class Admission(MemberDirectory members, ReadOnlyMemory<byte> secret, SnapshotStore snapshots, TimeProvider time, ILogger logger)
@@ -73,10 +73,7 @@ internal sealed class Admission(MemberDirectory members, ReadOnlyMemory<byte> se
         var standings = answers.Select(static answer => answer.Standing).ToArray();
         var silent = others.Where((_, i) => standings[i] is null).Select(static other => other.Name).ToArray();
         if (standings.All(static standing => standing is { Kind: StandingKind.Empty or StandingKind.Founding }))
-        {
-            members.Admit(incarnation: 0);
-            return true;
-        }
+            return TryFound(others, standings);
         for (var i = 0; i < others.Length; i++)
         {
             if (standings[i] is { IsLeader: true })
@@ -91,6 +88,21 @@ internal sealed class Admission(MemberDirectory members, ReadOnlyMemory<byte> se
         else
             Wait(NoLeader(silent));
         return false;
+    }
+
+    /// <summary>One that names other members founds another cluster, and the majorities of the two need have nobody in common.</summary>
+    private bool TryFound(ClusterMember[] others, Standing?[] standings)
+    {
+        var names = members.Table.Names;
+        foreach (var (other, standing) in others.Zip(standings))
+        {
+            if (string.Equals(standing?.MemberNames, names, StringComparison.Ordinal))
+                continue;
+            Wait($"{other.Name} has the members {standing?.MemberNames}, and this node {names}: a new cluster starts when all name the same in ADVO_MEMBERS");
+            return false;
+        }
+        members.Admit(incarnation: 0);
+        return true;
     }
 
     /// <summary>One that is silent may lead, at another address than this node's settings have.</summary>

@@ -26,6 +26,7 @@ internal sealed class JoinServer(
         {
             Cluster = store.ClusterId,
             MembersVersion = table.Version,
+            MemberNames = table.Names,
             Incarnation = table.Find(name)?.Incarnation,
         };
     }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 using AdvoCache.Core;
 
 namespace AdvoCache.Log;
@@ -11,6 +12,9 @@ internal sealed record Standing(StandingKind Kind, bool IsLeader, long Term, lon
 
     /// <summary>Of its table of members.</summary>
     internal LogIndex MembersVersion { get; init; }
+
+    /// <summary>The <see cref="MemberTable.Names"/> of that.</summary>
+    internal string MemberNames { get; init; } = "";
 
     /// <summary>The incarnation of who asks that counts by that table; null: it is no member.</summary>
     internal ulong? Incarnation { get; init; }
@@ -26,6 +30,7 @@ internal sealed record Standing(StandingKind Kind, bool IsLeader, long Term, lon
         writer.Signed(LastEntry);
         writer.Fixed64(Cluster.Value);
         writer.Signed(MembersVersion.Value);
+        writer.Bytes(Encoding.UTF8.GetBytes(MemberNames));
         writer.Bool(Incarnation is not null);
         writer.Fixed64(Incarnation ?? 0);
         return output.WrittenMemory;
@@ -40,6 +45,7 @@ internal sealed record Standing(StandingKind Kind, bool IsLeader, long Term, lon
         {
             Cluster = new(reader.Fixed64()),
             MembersVersion = new(reader.Signed()),
+            MemberNames = Encoding.UTF8.GetString(reader.Bytes().Span),
         };
         var isMember = reader.Bool();
         var incarnation = reader.Fixed64();

@@ -17,6 +17,9 @@ internal sealed record MemberTable(LogIndex Version, IReadOnlyList<ClusterMember
 
     internal IEnumerable<ClusterMember> Voters => Members.Where(static member => member.IsVoter);
 
+    /// <summary>Sorted, so that it is the same for the same members in any order.</summary>
+    internal string Names => string.Join(", ", Members.Select(static member => member.Name).Order(StringComparer.Ordinal));
+
     internal ClusterMember? Find(string name)
     {
         // Without an enumerator: a leader asks for every message of a follower.

@@ -24,8 +24,7 @@ internal sealed class MembershipChanges(
         {
             null when table.Members.Count >= MemberTable.MaxMembers
                 => $"the cluster has {table.Members.Count} members, and more than {MemberTable.MaxMembers} are not possible: remove one first",
-            null when table.Members.FirstOrDefault(static other => !other.IsVoter) is { } joining
-                => $"{joining.Name} has not joined yet: its log says what it waits for; if it is not to come, remove it",
+            null when table.Members.FirstOrDefault(static other => !other.IsVoter) is { } joining => HasNotJoined(joining),
             _ => table.Members.FirstOrDefault(other => !string.Equals(other.Name, member.Name, StringComparison.Ordinal) && SharesAnAddress(other, member)) is { } same
                 ? $"{same.Name} has the same address"
                 : null,
@@ -53,9 +52,15 @@ internal sealed class MembershipChanges(
         var incarnation = DrawnId.Next();
         var problem = await AloneAsync(async () => await ChangeAsync(
             name,
-            table => table.Find(name) is null
-                ? $"{name} is no member of this cluster: add it first (POST /members, see docs/operating.md)"
-                : leading()?.IsLinked(name) == true ? $"a node {name} takes part already; if it is gone, this passes by itself" : null,
+            table => table.Find(name) switch
+            {
+                null => $"{name} is no member of this cluster: add it first (POST /members, see docs/operating.md)",
+                _ when leading()?.IsLinked(name) == true => $"a node {name} takes part already; if it is gone, this passes by itself",
+                // That one hears of no change until it votes, and would refuse this one as its leader.
+                _ when table.Members.FirstOrDefault(other => other is { IsVoter: false, Incarnation: not ClusterMember.NoIncarnation } && other.Name != name) is { } joining
+                    => HasNotJoined(joining),
+                _ => null,
+            },
             table => table.With(table.Find(name)! with { Incarnation = incarnation }),
             token) ?? await ConfirmAsync(members.Table, name, token));
         return (incarnation, problem);
@@ -127,6 +132,8 @@ internal sealed class MembershipChanges(
                 return $"{missing} does not confirm that it knows the present members; all members but the one concerned must be up";
         }
     }
+
+    private static string HasNotJoined(ClusterMember member) => $"{member.Name} has not joined yet: its log says what it waits for; if it is not to come, remove it";
 
     /// <summary>That for clients does not count: it may be a load balancer's.</summary>
     private static bool SharesAnAddress(ClusterMember left, ClusterMember right)

@@ -9,6 +9,7 @@ public sealed class StandingTests
     {
         Cluster = new(5),
         MembersVersion = new(12),
+        MemberNames = "n1, n2",
         Incarnation = 3,
     };
 

@@ -27,6 +27,23 @@ public sealed class MembershipChangesTests : IDisposable
         Assert.Single(_submitted);
     }
 
+    /// <summary>As after a recovery. n3 has the table of its admission until it votes, and in that n2 has no incarnation.</summary>
+    [Fact]
+    public async Task Members_are_let_in_one_after_the_other()
+    {
+        await using var leader = await OneOfThree.OpenAsync();
+        var members = Found("n1");
+        var waiting = Member("n2") with { Incarnation = ClusterMember.NoIncarnation, IsVoter = false };
+        Assert.True(members.Adopt(members.Table.With(waiting).With(Member("n3") with { Incarnation = 7, IsVoter = false }) with { Version = new(5) }));
+        var changes = ChangesOf(members, () => leader.Lead());
+
+        Assert.StartsWith("n3 has not joined yet", (await changes.AdmitAsync("n2", default)).Problem, StringComparison.Ordinal);
+        Assert.Empty(_submitted);
+
+        // Its transfer may have broken off.
+        Assert.Null((await changes.AdmitAsync("n3", default)).Problem);
+    }
+
     [Fact]
     public async Task The_table_of_a_cluster_that_starts_over_is_submitted_until_it_is_answered()
     {
