@@ -41,6 +41,13 @@ public abstract class ClusterTest(ITestOutputHelper output) : IAsyncLifetime
 
     protected Task<TestClient> Open(NodeProcess node) => TestClient.Open(node, Sheet, Password);
 
+    protected List<NodeProcess> PauseAllBut(NodeProcess asked)
+    {
+        var others = Cluster.Nodes.Where(node => node != asked).ToList();
+        others.ForEach(static node => node.Pause());
+        return others;
+    }
+
     /// <summary>Sends SIGTERM, and waits until the node says that it stops.</summary>
     protected static async Task BeginStop(NodeProcess node)
     {

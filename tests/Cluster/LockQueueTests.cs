@@ -25,6 +25,21 @@ public sealed class LockQueueTests(ITestOutputHelper output) : ClusterTest(outpu
     }
 
     [Fact]
+    public async Task What_a_client_that_has_closed_asked_behind_a_lock_that_no_majority_answered_is_not_tried()
+    {
+        await StartOver(NodeSettings.With(("ADVO_ISOLATION_MS", "60000"), ("ADVO_REQUEST_TIMEOUT_MS", "2000")));
+        var follower = await Cluster.WaitForFollower();
+        await using var hasty = await RawWebSocket.Open(follower, Sheet, Password);
+        PauseAllBut(follower);
+
+        await hasty.SendTogether([Wait, """{"action":"set","key":"a","value":1}"""]);
+        await hasty.Close(1000);
+
+        Assert.Equal("unavailable", (await hasty.Receive(FailoverTimeout)).Json().Text("code"));
+        Assert.Equal(1000, (await hasty.Receive(FailoverTimeout)).CloseCode);
+    }
+
+    [Fact]
     public async Task A_lock_held_through_the_leader_that_dies_goes_to_the_first_who_waits_elsewhere()
     {
         var (leader, others) = await LeaderAndOthers();

@@ -102,13 +102,6 @@ public sealed class WritesInFlightTests(ITestOutputHelper output) : ClusterTest(
             Assert.True((await client.Receive(Eventually.DefaultTimeout)).Json().Succeeded());
     }
 
-    private List<NodeProcess> PauseAllBut(NodeProcess asked)
-    {
-        var others = Cluster.Nodes.Where(node => node != asked).ToList();
-        others.ForEach(static node => node.Pause());
-        return others;
-    }
-
     private Task UntilPending(NodeProcess node, int writes)
         => Eventually.Until($"{writes} wait", async () => (await node.Status())?.Pending == writes, seen: () => Cluster.Output);
 }

@@ -263,12 +263,11 @@ internal sealed class ClientConnection
             }
             // Whoever leaves gives up its place in the queue, and what it asked for behind it.
             LockWait.End();
-            await answered;
-            if (LockWait.IsGivenUp)
-                _reader.DropAside();
-            return;
+            break;
         }
         await answered;
+        if (LockWait.IsGivenUp)
+            _reader.DropAside();
     }
 
     /// <summary>Queues a read; it is carried out with others as soon as nothing more is at hand.</summary>

@@ -8,10 +8,13 @@ internal sealed class LockWait
 {
     private readonly Lock _gate = new();
     private PendingReply? _reply;
-    private bool _isOver;
+    private volatile bool _isOver;
 
-    /// <summary>Whether somebody was to wait, or did, when the connection ended: what it asked for behind that is given up too.</summary>
-    internal bool IsGivenUp { get; private set; }
+    /// <summary>Of the last lock that was asked for, once that is answered or dropped.</summary>
+    internal bool WasGranted { private get; set; }
+
+    /// <summary>Whether the connection ends without that lock: what it asked for behind it is given up too.</summary>
+    internal bool IsGivenUp => _isOver && !WasGranted;
 
     /// <summary>False: the connection ends and nobody would hear the answer.</summary>
     internal bool TryPut(PendingReply reply)
@@ -19,10 +22,7 @@ internal sealed class LockWait
         lock (_gate)
         {
             if (_isOver)
-            {
-                IsGivenUp = true;
                 return false;
-            }
             _reply = reply;
             return true;
         }
@@ -56,7 +56,6 @@ internal sealed class LockWait
             _isOver = true;
             // At once: the applier may be about to grant the lock.
             (reply, _reply) = (_reply, null);
-            IsGivenUp |= reply is not null;
         }
         reply?.Drop();
     }

@@ -54,7 +54,7 @@ internal sealed class PendingReply(ClientConnection connection) : Submission
         connection.AnswerApplied(fields);
         if (reply.Refusal == Refusal.SessionUnknown)
             connection.EndWith(CloseCodes.ServiceRestart, "this session is lost, reconnect"u8);
-        Return();
+        Return(reply.Succeeded);
     }
 
     /// <summary>What became of the lock that the session was queued for.</summary>
@@ -66,7 +66,7 @@ internal sealed class PendingReply(ClientConnection connection) : Submission
     internal void Refuse() => Fail(Refusals.EndingText, maybe: true);
 
     /// <summary>Nobody is there to be answered.</summary>
-    internal void Drop() => Return();
+    internal void Drop() => Return(succeeded: false);
 
     protected override void Failed(bool maybe) => Fail(Refusals.UnavailableText(connection.Node), maybe);
 
@@ -74,7 +74,7 @@ internal sealed class PendingReply(ClientConnection connection) : Submission
     {
         connection.Answer(new() { Id = Id, Error = why, Code = ErrorCode.Unavailable, Maybe = maybe });
         connection.Flush();
-        Return();
+        Return(succeeded: false);
     }
 
     /// <param name="reply">The log's answer.</param>
@@ -114,8 +114,10 @@ internal sealed class PendingReply(ClientConnection connection) : Submission
         }
     }
 
-    private void Return()
+    private void Return(bool succeeded)
     {
+        if (_action == RequestAction.Lock)
+            connection.LockWait.WasGranted = succeeded;
         if (_text.Length > KeptBytes)
             _text = new byte[FirstBytes];
         connection.Finished(this);
