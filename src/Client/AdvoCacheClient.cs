@@ -15,6 +15,9 @@ public sealed partial class AdvoCacheClient : IAsyncDisposable, IDisposable
     /// <summary>The grain of timeouts and of touches.</summary>
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>So long they are waited for when it is disposed.</summary>
+    private static readonly TimeSpan LastAnswers = TimeSpan.FromSeconds(2);
+
     private readonly AdvoCacheClientOptions _options;
     private readonly ILogger _logger;
     private readonly NearCache _cache = new();
@@ -128,13 +131,16 @@ public sealed partial class AdvoCacheClient : IAsyncDisposable, IDisposable
     public Task WaitUntilLoadedAsync(CancellationToken token = default) => _session.Ready.WaitAsync(token);
 
     /// <summary>
-    /// Frees the locks that the client has taken, and says goodbye to the cluster, unless <see cref="AdvoCacheClientOptions.LeaveOnDispose"/> is off. What is not answered by then fails. A node that does
-    /// not answer the goodbye is waited for no longer than a few seconds.
+    /// Waits up to 2 s for the answers to what is under way, if it is connected; what has none by then fails. Then it frees the locks that it has taken, and says goodbye to the cluster, unless
+    /// <see cref="AdvoCacheClientOptions.LeaveOnDispose"/> is off. A node that does not answer the goodbye is waited for no longer than a few seconds.
     /// </summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isClosed, 1) != 0)
             return;
+        // Before the locks go: those writes may have their fences.
+        if (State == ConnectionState.Connected)
+            await _requests.WaitUntilEmptyAsync().WaitAsync(LastAnswers).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _closing.CancelAsync().ConfigureAwait(false);
         await FreeLocksAsync().ConfigureAwait(false);
         await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

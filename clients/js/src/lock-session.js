@@ -54,7 +54,7 @@ export class LockSession {
 
     /** Asks the clock too: timers of a busy process or a hidden page come late. */
     get isHeld() {
-        return !this.#lost.signal.aborted && now() < this.#holdsUntil;
+        return !this.#releasing && !this.#lost.signal.aborted && now() < this.#holdsUntil;
     }
 
     /** Whether it has no lock yet. */

@@ -19,9 +19,10 @@ test('A lock that is being freed is lost before the answer: another may have it 
     const held = await client.lock('job');
 
     const releasing = held.release();
-    await Promise.resolve();
+    assert.equal(held.isHeld, false);
 
-    assert.deepEqual([held.isHeld, held.lost.aborted], [false, true]);
+    await Promise.resolve();
+    assert.equal(held.lost.aborted, true);
     await releasing;
 });
 

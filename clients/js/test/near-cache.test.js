@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { LocalWrite } from '../src/local-write.js';
 import { NearCache } from '../src/near-cache.js';
 import { Dice } from './support/dice.js';
 import { OrderingServer } from './support/ordering-server.js';
@@ -52,6 +53,36 @@ test('What others say of a key shows when the own write on it is refused', () =>
     server.tryDeliver(0);
     assert.equal(server.viewOf(0).a, '"theirs"');
     server.close();
+});
+
+test('An own delete by prefix hides a key whose earlier delete is refused', () => {
+    const cache = new NearCache();
+    const [single, byPrefix] = [LocalWrite.delete('a1'), LocalWrite.deletePrefix('a')];
+    cache.put('a1', '1');
+    cache.begin(single);
+    cache.begin(byPrefix);
+
+    cache.end(single, false);
+    assert.equal(cache.view.size, 0);
+
+    cache.end(byPrefix, false);
+    assert.equal(cache.view.get('a1').raw, '1');
+});
+
+test('An own delete by prefix hides the keys that come before its answer', () => {
+    for (const [tookEffect, afterwards] of [[true, ['b1', 'a2']], [false, ['b1', 'a1', 'a2']]]) {
+        const cache = new NearCache();
+        const byPrefix = LocalWrite.deletePrefix('a');
+        cache.begin(byPrefix);
+        cache.put('a1', '1');
+        cache.put('b1', '2');
+        assert.deepEqual([...cache.view.keys()], ['b1']);
+
+        cache.end(byPrefix, tookEffect);
+        cache.put('a2', '3');
+
+        assert.deepEqual([...cache.view.keys()], afterwards);
+    }
 });
 
 test('The whole content takes the place of the copy and tells what has changed', () => {

@@ -17,6 +17,7 @@ internal sealed class RequestQueue(int maxPending, long maxPendingBytes, TimePro
     private LinkedListNode<PendingRequest>? _nextUnsent;
     private long _bytes;
     private AdvoCacheException? _closed;
+    private TaskCompletionSource? _emptied;
 
     internal int Count
     {
@@ -64,6 +65,13 @@ internal sealed class RequestQueue(int maxPending, long maxPendingBytes, TimePro
     }
 
     internal ValueTask<bool> WaitForUnsentAsync(CancellationToken token) => _unsent.Reader.ReadAsync(token);
+
+    /// <summary>Completes as soon as no request waits.</summary>
+    internal Task WaitUntilEmptyAsync()
+    {
+        lock (_gate)
+            return _requests.Count == 0 ? Task.CompletedTask : (_emptied ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+    }
 
     /// <summary>Gives an answer to the oldest request. False: none was sent.</summary>
     internal bool TryAnswer(in ServerMessage reply)
@@ -162,6 +170,7 @@ internal sealed class RequestQueue(int maxPending, long maxPendingBytes, TimePro
             _closed ??= why;
             rest = [.. _requests];
             _requests.Clear();
+            TellEmptied();
             _nextUnsent = null;
         }
         foreach (var request in rest)
@@ -172,6 +181,14 @@ internal sealed class RequestQueue(int maxPending, long maxPendingBytes, TimePro
     {
         _requests.Remove(node);
         _bytes -= node.Value.Message.Length;
+        if (_requests.Count == 0)
+            TellEmptied();
+    }
+
+    private void TellEmptied()
+    {
+        _emptied?.SetResult();
+        _emptied = null;
     }
 
     private void Wake() => _unsent.Writer.TryWrite(true);

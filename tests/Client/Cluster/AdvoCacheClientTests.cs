@@ -317,6 +317,26 @@ public sealed class AdvoCacheClientTests(SingleNodeFixture fixture) : ClientTest
         Assert.Equal(1, next.Get<int>("k"));
     }
 
+    /// <summary>As a job does that invalidates keys and ends.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Writes_that_nobody_awaits_are_carried_out_before_the_end_of_their_client(bool leaves)
+    {
+        const int Writes = 500;
+        var options = OptionsFor([fixture.Node], NewSheet()) with { LeaveOnDispose = leaves };
+        await using var other = await AdvoCacheClient.ConnectAsync(options with { LocalCopy = false });
+
+        await using (var job = await AdvoCacheClient.ConnectAsync(options))
+        {
+            for (var i = 1; i <= Writes; i++)
+                job.Set("k", i);
+        }
+
+        var last = await other.FetchAsync("k");
+        Assert.Equal($"{Writes}", last is null ? null : Encoding.UTF8.GetString(last.Json.Span));
+    }
+
     [Fact]
     public async Task A_node_that_is_silent_does_not_hold_up_the_end_of_a_client()
     {
@@ -324,6 +344,7 @@ public sealed class AdvoCacheClientTests(SingleNodeFixture fixture) : ClientTest
         fixture.Node.Pause();
         try
         {
+            client.Set("k", 1);
             await client.DisposeAsync().AsTask().WaitAsync(TimeSpan.FromSeconds(20));
         }
         finally

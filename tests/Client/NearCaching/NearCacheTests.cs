@@ -116,6 +116,36 @@ public class NearCacheTests
         Assert.Null(Value("k"));
     }
 
+    [Fact]
+    public void An_own_delete_by_prefix_hides_a_key_whose_earlier_delete_is_refused()
+    {
+        _cache.Take("a1", "1"u8);
+        var single = Begin(LocalWrite.Delete("a1"));
+        var byPrefix = Begin(LocalWrite.DeletePrefix("a"));
+
+        _cache.End(single, tookEffect: false);
+        Assert.Null(Value("a1"));
+
+        _cache.End(byPrefix, tookEffect: false);
+        Assert.Equal("1", Value("a1"));
+    }
+
+    [Theory]
+    [InlineData(true, null)]
+    [InlineData(false, "1")]
+    public void An_own_delete_by_prefix_hides_the_keys_that_come_before_its_answer(bool tookEffect, string? afterwards)
+    {
+        var byPrefix = Begin(LocalWrite.DeletePrefix("a"));
+        _cache.Take("a1", "1"u8);
+        _cache.Take("b1", "2"u8);
+        Assert.Equal(["b1=2"], _told);
+
+        _cache.End(byPrefix, tookEffect);
+        _cache.Take("a2", "3"u8);
+
+        Assert.Equal((afterwards, "3"), (Value("a1"), Value("a2")));
+    }
+
     private LocalWrite Begin(LocalWrite write)
     {
         _cache.Begin(write);
