@@ -56,7 +56,7 @@ internal sealed class LinkClient : IReadRoute, IAsyncDisposable
         var link = new LinkClient(socket, touched, members, clock, ownTerm, gossip);
         try
         {
-            link.ReadWelcome(await link._socket.ReceiveAsync(token, LinkSocket.MaxHandshakeBytes));
+            link.ReadWelcome(await link._socket.ReceiveAsync(token));
             return link;
         }
         catch

@@ -8,7 +8,7 @@ namespace AdvoCache.Log;
 /// <summary>How both ends of a node link prove themselves, before anything else is said.</summary>
 internal static class LinkHandshake
 {
-    private const int Form = 4;
+    private const int Form = 5;
 
     /// <summary>For all of it, on both sides: a node that hangs accepts connections and answers nothing.</summary>
     internal static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
@@ -21,9 +21,9 @@ internal static class LinkHandshake
     internal static async Task IntroduceAsync(LinkSocket link, LinkIntroduction introduction, ReadOnlyMemory<byte> secret, CancellationToken token)
     {
         var nonce = LinkSecret.NewNonce();
-        var serverNonce = ReadChallenge(await link.ReceiveAsync(token, LinkSocket.MaxHandshakeBytes));
+        var serverNonce = ReadChallenge(await link.ReceiveAsync(token));
         await link.SendAsync(Introduction(introduction, serverNonce, nonce, secret), token);
-        var answer = await link.ReceiveAsync(token, LinkSocket.MaxHandshakeBytes);
+        var answer = await link.ReceiveAsync(token);
         ThrowIfRefused(answer);
         var reader = new ByteReader(answer);
         if ((LinkMessage)reader.Byte() != LinkMessage.Accepted
@@ -31,6 +31,7 @@ internal static class LinkHandshake
         {
             throw new UnauthorizedAccessException("The node at the other end does not know this cluster's secret.");
         }
+        link.IsProven = true;
     }
 
     /// <summary>Lets the other end introduce itself; null when it did not know the secret.</summary>
@@ -41,13 +42,14 @@ internal static class LinkHandshake
         limit.CancelAfter(Timeout);
         var nonce = LinkSecret.NewNonce();
         await link.SendAsync(Challenge(nonce), limit.Token);
-        var message = await link.ReceiveAsync(limit.Token, LinkSocket.MaxHandshakeBytes);
+        var message = await link.ReceiveAsync(limit.Token);
         if (secret.IsEmpty
             || ReadIntroduction(message) is not var (introduction, clientNonce, proof)
             || !LinkSecret.Matches(LinkSecret.ClientProof(secret.Span, nonce, clientNonce, introduction), proof))
         {
             return null;
         }
+        link.IsProven = true;
         await link.SendAsync(Accepted(LinkSecret.ServerProof(secret.Span, nonce, clientNonce, introduction)), limit.Token);
         return introduction;
     }

@@ -14,10 +14,10 @@ namespace AdvoCache.Log;
 internal sealed class LinkSocket(WebSocket socket) : IDisposable
 {
     /// <summary>A parcel holds at most one command over its usual size, and a command one message of a client.</summary>
-    internal const int MaxMessageBytes = 128 * 1024 * 1024;
+    private const int MaxMessageBytes = 128 * 1024 * 1024;
 
     /// <summary>What a stranger may make this node keep before it has proved itself.</summary>
-    internal const int MaxHandshakeBytes = 1024;
+    private const int MaxHandshakeBytes = 1024;
 
     internal static readonly TimeSpan KeepAliveInterval = TimeSpan.FromSeconds(1);
 
@@ -41,6 +41,9 @@ internal sealed class LinkSocket(WebSocket socket) : IDisposable
     private ArrayBufferWriter<byte>? _spare;
     private Task<ReadOnlyMemory<byte>>? _ahead;
     private long _heardAt = Environment.TickCount64;
+
+    /// <summary>Whether the other end has shown that it knows the secret. Until then its messages have to be small.</summary>
+    internal bool IsProven { get; set; }
 
     /// <summary>Whether no part of a message has come for a while.</summary>
     internal bool IsSilent => Environment.TickCount64 - Volatile.Read(ref _heardAt) > SilenceMs;
@@ -124,14 +127,14 @@ internal sealed class LinkSocket(WebSocket socket) : IDisposable
     internal void Post(ArrayBufferWriter<byte> message) => _ = PostAsync(message);
 
     /// <summary>Begins to receive the message that <see cref="ReceiveAsync"/> will answer with next.</summary>
-    internal void ReceiveAhead(CancellationToken token) => _ahead = ReceiveNextAsync(MaxMessageBytes, token).AsTask();
+    internal void ReceiveAhead(CancellationToken token) => _ahead = ReceiveNextAsync(token).AsTask();
 
     /// <summary>The next message, valid until the next call; empty when the other side closed.</summary>
-    internal ValueTask<ReadOnlyMemory<byte>> ReceiveAsync(CancellationToken token, int maxBytes = MaxMessageBytes)
-        => Interlocked.Exchange(ref _ahead, null) is { } ahead ? new(ahead.WaitAsync(token)) : ReceiveNextAsync(maxBytes, token);
+    internal ValueTask<ReadOnlyMemory<byte>> ReceiveAsync(CancellationToken token)
+        => Interlocked.Exchange(ref _ahead, null) is { } ahead ? new(ahead.WaitAsync(token)) : ReceiveNextAsync(token);
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))] // once for each parcel
-    private async ValueTask<ReadOnlyMemory<byte>> ReceiveNextAsync(int maxBytes, CancellationToken token)
+    private async ValueTask<ReadOnlyMemory<byte>> ReceiveNextAsync(CancellationToken token)
     {
         if (_received.Capacity > KeptBufferBytes)
             _received = new(4096);
@@ -144,7 +147,7 @@ internal sealed class LinkSocket(WebSocket socket) : IDisposable
                 return default;
             Volatile.Write(ref _heardAt, Environment.TickCount64);
             _received.Advance(part.Count);
-            if (_received.WrittenCount > maxBytes)
+            if (_received.WrittenCount > (IsProven ? MaxMessageBytes : MaxHandshakeBytes))
                 throw new InvalidDataException("A message on the node link is too large.");
             if (part.EndOfMessage)
                 return _received.WrittenMemory;

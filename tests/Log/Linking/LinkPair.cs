@@ -19,5 +19,5 @@ internal static class LinkPair
     }
 
     private static LinkSocket Link(TcpClient end, bool isServer)
-        => new(WebSocket.CreateFromStream(end.GetStream(), new WebSocketCreationOptions { IsServer = isServer }));
+        => new(WebSocket.CreateFromStream(end.GetStream(), new WebSocketCreationOptions { IsServer = isServer })) { IsProven = true };
 }

@@ -22,6 +22,21 @@ public sealed class LinkSocketTests
         await Assert.ThrowsAsync<WebSocketException>(() => opening.WaitAsync(Eventually.DefaultTimeout));
     }
 
+    /// <summary>The close reads on then, and would keep all that comes within a second.</summary>
+    [Fact]
+    public async Task No_long_message_is_taken_from_a_stranger_also_behind_its_refusal()
+    {
+        using var limit = new CancellationTokenSource(Eventually.DefaultTimeout);
+        var ends = await LinkPair.OpenAsync();
+        using LinkSocket node = ends.Leader, stranger = ends.Follower;
+        node.IsProven = false;
+        await stranger.SendAsync(new byte[1], limit.Token);
+        await stranger.SendAsync(new byte[2048], limit.Token);
+
+        Assert.Null(await LinkHandshake.AcceptAsync(node, new byte[16], limit.Token));
+        await Assert.ThrowsAsync<InvalidDataException>(async () => await node.ReceiveAsync(limit.Token));
+    }
+
     /// <summary>The first is more than the sockets hold, so it is under way until the other end receives.</summary>
     [Fact]
     public async Task A_messages_buffer_serves_another_only_when_it_is_sent()
