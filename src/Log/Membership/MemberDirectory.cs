@@ -49,6 +49,8 @@ internal sealed class MemberDirectory
         var path = Path.Combine(options.DataDirectory, FileName);
         if (File.Exists(path))
         {
+            // A process that was killed may have renamed it, and its system not have put that on the medium yet.
+            Medium.SyncDirectory(options.DataDirectory);
             var state = Parse(File.ReadAllText(path)) ?? throw DamagedLogException.Directory(options.DataDirectory, $"the file {FileName} is damaged or of another version");
             if (!string.Equals(state.Name, options.Name, StringComparison.Ordinal))
                 throw new ForeignDataException(options.DataDirectory, state.Name, options.Name);
