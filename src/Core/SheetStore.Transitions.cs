@@ -38,14 +38,21 @@ public sealed partial class SheetStore
         sheet.Sessions.Remove(session.Place);
         Record(EventKind.SessionEnded, sheet, session.Id, []);
         if (lingerMs > 0)
-        {
-            // "Never" stands for not lingering at all, so a wait without end is over in the last moment before it.
-            var end = Now.After(lingerMs);
-            var until = end == Moment.Never ? new(long.MaxValue - 1) : end;
-            if (!sheet.IsLingering(Now) || until > sheet.Linger.ExpiresAt)
-                Expiry.Schedule(sheet.Linger, until);
-        }
+            LingerUntil(sheet, Now.After(lingerMs));
         DropIfAbandoned(sheet);
+    }
+
+    /// <summary>Has the sheets in which the node's sessions hold locks linger until those end. The order does not show: the latest end counts.</summary>
+    internal void LingerForLocksOf(NodeRun run)
+    {
+        foreach (var session in _sessions.Values.Where(session => session.Id.Node == run))
+        {
+            for (var held = session.FirstLock; held is not null; held = held.NextOfOwner)
+            {
+                if (held.ExpiresAt > Now)
+                    LingerUntil(session.Sheet, held.ExpiresAt);
+            }
+        }
     }
 
     internal void Put(Sheet sheet, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, Moment end, SessionId by, bool jittered = false)
@@ -148,6 +155,15 @@ public sealed partial class SheetStore
         if (kind.ChangesContent())
             sheet.LastChange = index;
         _events.Add(new(kind, sheet, index, by, content));
+    }
+
+    /// <summary>Or longer, if it does already.</summary>
+    private void LingerUntil(Sheet sheet, Moment end)
+    {
+        // "Never" stands for not lingering at all, so a wait without end is over in the last moment before it.
+        var until = end == Moment.Never ? new(long.MaxValue - 1) : end;
+        if (!sheet.IsLingering(Now) || until > sheet.Linger.ExpiresAt)
+            Expiry.Schedule(sheet.Linger, until);
     }
 
     private void DropIfAbandoned(Sheet sheet)

@@ -4,7 +4,7 @@ namespace AdvoCache.Log;
 
 /// <summary>
 /// The tag table: one line a command. A tag is part of every stored log: it is never given to another command, and a command whose
-/// body changes gets a new one. A node that meets a tag it does not know stops, because skipping it would make it differ.
+/// body or effect changes gets a new one. A node that meets a tag it does not know stops, because skipping it would make it differ.
 /// </summary>
 public static class CommandTags
 {
@@ -32,12 +32,13 @@ public static class CommandTags
         new Row<OpenExistingSheet>(20, isShort: true),
         new Row<Increment>(21, isShort: true),
         new Row<RefreshLock>(22, isShort: true),
-        new Row<SuspectNode>(23),
+        new Row<FormerSuspectNode>(23),
         new Row<MakeRoom>(24),
         new Row<TouchKeys>(25, isShort: true),
         new Row<ReopenSheet>(26),
         new Row<SlowWriters>(27, isShort: true),
         new Row<ShrinkSheet>(28),
+        new Row<SuspectNode>(29),
     ];
 
     private static readonly Row?[] ByTag = Index();

@@ -38,12 +38,28 @@ public sealed class NodeTests
         Assert.Equal(Cyd, scene.Sheet.Locks.InOrder().Single().Owner.Id);
     }
 
+    /// <summary>Whoever opened it anew would get the lock at once.</summary>
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1000)]
+    public void A_sheet_lingers_until_the_last_lock_of_a_silent_node_ends(long lingerMs)
+    {
+        var scene = With(Ann, Bob);
+        scene.When(Order.Lock("long", ttlMs: 5000), Ann);
+        scene.When(Order.Lock("short", ttlMs: 2000), Bob);
+
+        Assert.Equal(["SessionEnded", "SessionEnded"], scene.When(new SuspectNode(N1, lingerMs)).Told);
+
+        Assert.Equal(["LockFreed short"], scene.At(4999).Told);
+        Assert.Equal(["LockFreed long", "SheetDropped team"], scene.At(5000).Told);
+    }
+
     [Fact]
-    public void The_locks_of_a_silent_node_end_with_their_sheet()
+    public void In_logs_of_earlier_builds_the_locks_of_a_silent_node_end_with_their_sheet()
     {
         var scene = With(Ann);
         scene.When(Order.Lock("l"), Ann);
-        scene.When(new SuspectNode(N1, 1000));
+        scene.When(new FormerSuspectNode(N1, 1000));
         Assert.Equal(["LockFreed l", "SheetDropped team"], scene.At(1000).Told);
         Assert.Empty(scene.At(Order.Hour).Events);
     }

@@ -42,7 +42,8 @@ internal sealed class StepDraw
         Maker(2, static draw => new MakeRoom(draw._random.Next(2_000))),
         Maker(2, static draw => draw.AnyJoin()),
         Maker(1, static draw => new LoseNode(draw.OneIn(4) ? draw.AnyRun() : default, draw.LingerMs())),
-        Maker(2, static draw => new SuspectNode(draw.AnyRun(), draw.LingerMs())),
+        Maker(1, static draw => new SuspectNode(draw.SuspectRun(), draw.LingerMs())),
+        Maker(1, static draw => new FormerSuspectNode(draw.AnyRun(), draw.LingerMs())),
         Maker(1, static _ => default(BeginTerm)),
         Maker(1, static draw => new SetMembers(draw.OneIn(3) ? new(draw._random.Next(100)) : draw._store.MembersVersion, draw.Value())),
         Maker(1, static draw => new NameCluster(new((ulong)draw._random.Next(3)), draw.OneIn(2) ? draw._store.ClusterId : default)),
@@ -142,6 +143,14 @@ internal sealed class StepDraw
     }
 
     private NodeRun AnyRun() => _store.Nodes.Count > 0 && !OneIn(20) ? _store.Nodes[_random.Next(_store.Nodes.Count)].Run : RunOf(_random.Next(Nodes.Length));
+
+    /// <summary>Seldom one with a lock that has long to go: its sheet would not be dropped for the rest of the list.</summary>
+    private NodeRun SuspectRun()
+    {
+        var run = AnyRun();
+        var locks = _store.SheetsInOrder().SelectMany(static sheet => sheet.Locks.InOrder());
+        return OneIn(40) || !locks.Any(held => held.Owner.Id.Node == run && held.ExpiresAt > _store.Now.After(1_000)) ? run : default;
+    }
 
     private NodeRun RunOf(int node) => RunOf(node, _random.Next(1, RunsANode + 1));
 

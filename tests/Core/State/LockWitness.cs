@@ -39,7 +39,7 @@ internal sealed class LockWitness(SheetStore store)
             if (key is not null && (waitMs <= 0 || name.Key != key))
                 one.Queue.RemoveAll(waiter => waiter.Session == step.By);
         }
-        if (step.Command is SuspectNode)
+        if (step.Command is SuspectNode or FormerSuspectNode)
             Orphan();
         Hear(step.By, ttlMs);
         if (store.TryFindSession(step.By, out var session))

@@ -33,12 +33,13 @@ public sealed class CommandTagTests
         [typeof(OpenExistingSheet)] = 20,
         [typeof(Increment)] = 21,
         [typeof(RefreshLock)] = 22,
-        [typeof(SuspectNode)] = 23,
+        [typeof(FormerSuspectNode)] = 23,
         [typeof(MakeRoom)] = 24,
         [typeof(TouchKeys)] = 25,
         [typeof(ReopenSheet)] = 26,
         [typeof(SlowWriters)] = 27,
         [typeof(ShrinkSheet)] = 28,
+        [typeof(SuspectNode)] = 29,
     };
 
     private static IEnumerable<Type> AllCommands
