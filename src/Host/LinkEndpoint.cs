@@ -8,6 +8,9 @@ namespace AdvoCache.Host;
 /// <summary><c>/node</c>, the other nodes' way in: they prove themselves on the link, before anything else is taken from them.</summary>
 internal static class LinkEndpoint
 {
+    /// <summary>For all that comes before the proof. Pings too: the framework answers each with a write, on the event loop, and tells nobody.</summary>
+    private const int StrangerBytes = 2048;
+
     internal static async Task ServeAsync(HttpContext context, Settings settings, CacheNode node, CancellationToken stopping)
     {
         if (!context.WebSockets.IsWebSocketRequest || !settings.ClusterSecret.IsSet)
@@ -20,6 +23,7 @@ internal static class LinkEndpoint
             context.Response.StatusCode = StatusCodes.Status403Forbidden;
             return;
         }
+        context.Features.GetRequiredFeature<IDirectStream>().Ration(StrangerBytes);
         using var socket = await context.WebSockets.AcceptWebSocketAsync(
             new WebSocketAcceptContext { KeepAliveInterval = CacheNode.LinkKeepAliveInterval, KeepAliveTimeout = CacheNode.LinkKeepAliveTimeout });
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, stopping);
@@ -34,7 +38,9 @@ internal static class LinkEndpoint
     private static void TreatAsNode(HttpContext context)
     {
         ConnectionLimit.Keep(context);
-        EventLoops.Prefer(context.Features.GetRequiredFeature<IDirectStream>().Stream);
+        var direct = context.Features.GetRequiredFeature<IDirectStream>();
+        direct.Ration(null);
+        EventLoops.Prefer(direct.Stream);
     }
 
     private static bool IsOfThisMachine(ConnectionInfo connection)

@@ -16,6 +16,7 @@ internal sealed class DirectConnection : ConnectionContext, IDirectStream, IDupl
     private static long _last;
 
     private readonly Socket _socket;
+    private readonly RationedInput _input;
     /// <summary>Not disposed: it has no timer, and an abort may still be about to cancel it.</summary>
     private readonly CancellationTokenSource _closed = new();
     private int _ended;
@@ -26,7 +27,8 @@ internal sealed class DirectConnection : ConnectionContext, IDirectStream, IDupl
         LocalEndPoint = socket.LocalEndPoint;
         RemoteEndPoint = socket.RemoteEndPoint;
         Stream = loops.StreamOf(socket);
-        Input = PipeReader.Create(Stream, new(leaveOpen: true));
+        _input = new(Stream);
+        Input = PipeReader.Create(_input, new(leaveOpen: true));
         Output = new SocketOutput(Stream);
         ConnectionClosed = _closed.Token;
         Transport = this;
@@ -46,6 +48,8 @@ internal sealed class DirectConnection : ConnectionContext, IDirectStream, IDupl
     public override IDictionary<object, object?> Items { get; set; } = new ConnectionItems();
 
     public override IDuplexPipe Transport { get; set; }
+
+    public void Ration(int? bytes) => _input.Ration = bytes;
 
     public byte[] TakeReadAhead()
     {

@@ -13,15 +13,14 @@ internal sealed class RaftListener(Socket port, RaftPeers peers, Action<string, 
 {
     private const int Backlog = 128;
 
-    /// <summary>What strangers may keep open at once before they have proved themselves.</summary>
+    /// <summary>What strangers may keep open at once before they have proved themselves. The oldest makes room for the next, which may be a member.</summary>
     private const int MaxHandshakes = 64;
 
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan AcceptAgainAfter = TimeSpan.FromMilliseconds(50);
 
-    // Neither holds anything that needs disposing, and handshakes may still use them when the listener has stopped.
+    /// <summary>It holds nothing that needs disposing, and handshakes may still use it when the listener has stopped.</summary>
     private readonly CancellationTokenSource _stopping = new();
-    private readonly SemaphoreSlim _handshakes = new(MaxHandshakes);
     private readonly ConcurrentDictionary<RaftConnection, Task> _served = new();
     private readonly RecentLines _said = new();
     private Task _accepting = Task.CompletedTask;
@@ -62,12 +61,20 @@ internal sealed class RaftListener(Socket port, RaftPeers peers, Action<string, 
 
     private async Task AcceptAllAsync()
     {
+        List<(Task Done, CancellationTokenSource Displaced)> handshakes = [];
         while (!_stopping.IsCancellationRequested)
         {
             try
             {
-                await _handshakes.WaitAsync(_stopping.Token);
-                _ = IntroduceAsync(new(await port.AcceptAsync(_stopping.Token)));
+                var socket = new UnwatchedSocket(await port.AcceptAsync(_stopping.Token));
+                handshakes.RemoveAll(static handshake => handshake.Done.IsCompleted);
+                if (handshakes.Count == MaxHandshakes)
+                {
+                    await handshakes[0].Displaced.CancelAsync();
+                    handshakes.RemoveAt(0);
+                }
+                var displaced = new CancellationTokenSource();
+                handshakes.Add((IntroduceAsync(socket, displaced.Token), displaced));
             }
             catch (Exception end) when (end is OperationCanceledException or ObjectDisposedException)
             {
@@ -75,16 +82,15 @@ internal sealed class RaftListener(Socket port, RaftPeers peers, Action<string, 
             }
             catch (SocketException failed)
             {
-                _handshakes.Release();
                 logger.RaftAcceptFailed(failed.Message);
                 await Task.Delay(AcceptAgainAfter, CancellationToken.None);
             }
         }
     }
 
-    private async Task IntroduceAsync(UnwatchedSocket socket)
+    private async Task IntroduceAsync(UnwatchedSocket socket, CancellationToken displaced)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token, displaced);
         limit.CancelAfter(HandshakeTimeout);
         try
         {
@@ -94,16 +100,13 @@ internal sealed class RaftListener(Socket port, RaftPeers peers, Action<string, 
                 Serve(name, incarnation, new(socket));
                 return;
             }
-            if (_said.IsNews(name, refusal))
+            // A stranger chooses its name and a part of the reason.
+            if (_said.IsNews(peers.Find(name) is null ? "" : name, what: ""))
                 logger.RaftConnectionRefused(name, refusal);
         }
         catch (Exception end) when (end is IOException or SocketException or OperationCanceledException or ObjectDisposedException)
         {
             // A stranger that said nothing, or a node that went away.
-        }
-        finally
-        {
-            _handshakes.Release();
         }
         socket.Dispose();
     }

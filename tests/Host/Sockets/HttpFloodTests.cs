@@ -40,6 +40,29 @@ public sealed class HttpFloodTests : IDisposable
         await Task.WhenAny(connection.GetStream().CopyToAsync(Stream.Null)).WaitAsync(Eventually.DefaultTimeout);
     }
 
+    /// <summary>The framework answers them on the event loop, each with a write of its own, while the node waits for the proof of the secret.</summary>
+    [Fact]
+    public async Task Few_pings_of_a_stranger_at_the_link_are_answered()
+    {
+        const int Pings = 20_000;
+        using var node = new HostProcess([("ADVO_CLUSTER_SECRET", "the secret of the tests")], "--port", "127.0.0.1:0");
+        var port = await node.PortAsync();
+        using var connection = new TcpClient("127.0.0.1", port);
+        var stream = connection.GetStream();
+        await stream.WriteAsync(
+            "GET /node HTTP/1.1\r\nHost:x\r\nConnection:Upgrade\r\nUpgrade:websocket\r\nSec-WebSocket-Version:13\r\nSec-WebSocket-Key:AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n"u8.ToArray());
+        var status = new byte["HTTP/1.1 101".Length];
+        await stream.ReadExactlyAsync(status);
+        Assert.Equal("HTTP/1.1 101", Encoding.ASCII.GetString(status));
+        byte[] pings = [.. Enumerable.Repeat<byte[]>([0x89, 0x80, 0, 0, 0, 0], Pings).SelectMany(static ping => ping)];
+        using var answers = new MemoryStream();
+
+        // It is closed or reset.
+        await Task.WhenAny(Task.WhenAll(stream.WriteAsync(pings).AsTask(), stream.CopyToAsync(answers))).WaitAsync(Eventually.DefaultTimeout);
+
+        Assert.InRange(answers.Length, 0, Pings / 10);
+    }
+
     public void Dispose() => _flooders.ForEach(static flooder => flooder.Dispose());
 
     /// <summary>A connection that the node has begun to read from.</summary>
