@@ -141,6 +141,9 @@ internal sealed class Outbox(Stream stream, OutboxWriters writers, OutboxLimits 
     internal void Text(ReadOnlySpan<byte> payload)
     {
         Feed?.GiveTo(this);
+        // Longer than any value that is copied: it repeats a long key, say, and its client may never be told of a change.
+        if (payload.Length > 2 * OutboxLimits.StepBytes)
+            limits.Enforce();
         Queue(Opcode.Text, payload);
     }
 

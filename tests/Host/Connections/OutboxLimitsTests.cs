@@ -21,6 +21,17 @@ public sealed class OutboxLimitsTests
         Assert.Equal((false, true, false), (subscriber.Overflowed, first.Overflowed, second.Overflowed));
     }
 
+    /// <summary>A refusal repeats the key or the action, which may have megabytes. Such clients need not ever be told of a change.</summary>
+    [Fact]
+    public void Long_replies_that_nobody_reads_make_room_for_each_other()
+    {
+        var clients = Enumerable.Range(0, 5).Select(_ => Client()).ToList();
+
+        clients.ForEach(static client => client.Text(Steps(4)));
+
+        Assert.Equal([true, true, false, false, false], clients.Select(static client => client.Overflowed));
+    }
+
     [Fact]
     public void Shared_messages_count()
     {
