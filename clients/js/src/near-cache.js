@@ -11,8 +11,6 @@ export class NearCache {
     #view = new Map();
     /** @type {Map<string, { committed: CachedEntry | undefined, writes: number }>} keys with own writes on their way: what they have without them */
     #covered = new Map();
-    /** Own deletes by prefix or suffix on their way. Whatever is told before their answers came before them, so they lie over that too. */
-    #affixDeletes = new Set();
     #changed;
     #appeared;
 
@@ -37,7 +35,7 @@ export class NearCache {
             this.#show(write.key, write.entry);
             return;
         }
-        this.#affixDeletes.add(write);
+        // An earlier own write that hides one may be refused.
         for (const key of this.#covered.keys()) {
             if (write.covers(key) && !this.#view.has(key))
                 this.#cover(key, write);
@@ -52,8 +50,6 @@ export class NearCache {
 
     /** An own write is answered: it took effect at this place of the log, or it did not. */
     end(write, tookEffect) {
-        if (write.key === undefined)
-            this.#affixDeletes.delete(write);
         if (tookEffect && write.key !== undefined)
             this.#commit(write.key, write.entry);
         else if (tookEffect)
@@ -96,12 +92,6 @@ export class NearCache {
     }
 
     #commit(key, entry) {
-        if (this.#affixDeletes.size > 0 && !this.#covered.has(key)) {
-            for (const write of this.#affixDeletes) {
-                if (write.covers(key))
-                    this.#cover(key, write);
-            }
-        }
         const covered = this.#covered.get(key);
         if (!covered) {
             this.#show(key, entry);

@@ -69,22 +69,6 @@ test('An own delete by prefix hides a key whose earlier delete is refused', () =
     assert.equal(cache.view.get('a1').raw, '1');
 });
 
-test('An own delete by prefix hides the keys that come before its answer', () => {
-    for (const [tookEffect, afterwards] of [[true, ['b1', 'a2']], [false, ['b1', 'a1', 'a2']]]) {
-        const cache = new NearCache();
-        const byPrefix = LocalWrite.deletePrefix('a');
-        cache.begin(byPrefix);
-        cache.put('a1', '1');
-        cache.put('b1', '2');
-        assert.deepEqual([...cache.view.keys()], ['b1']);
-
-        cache.end(byPrefix, tookEffect);
-        cache.put('a2', '3');
-
-        assert.deepEqual([...cache.view.keys()], afterwards);
-    }
-});
-
 test('The whole content takes the place of the copy and tells what has changed', () => {
     const heard = [];
     const cache = new NearCache((key, entry) => heard.push([key, entry?.raw]));

@@ -12,9 +12,6 @@ internal sealed class NearCache
 {
     private readonly ConcurrentDictionary<string, CachedEntry> _view = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Covered> _covered = new(StringComparer.Ordinal);
-
-    /// <summary>Own deletes by prefix or suffix on their way. Whatever is told before their answers came before them, so they lie over that too.</summary>
-    private readonly HashSet<LocalWrite> _affixDeletes = [];
     private readonly KeyWatch _watch = new();
     private readonly Lock _gate = new();
 
@@ -51,7 +48,7 @@ internal sealed class NearCache
                 Show(key, write.Entry);
                 return;
             }
-            _affixDeletes.Add(write);
+            // An earlier own write that hides one may be refused.
             foreach (var hidden in _covered.Keys)
             {
                 if (write.Covers(hidden) && !_view.ContainsKey(hidden))
@@ -72,8 +69,6 @@ internal sealed class NearCache
     {
         lock (_gate)
         {
-            if (write.Key is null)
-                _affixDeletes.Remove(write);
             if (tookEffect)
                 Commit(write);
             foreach (var key in write.Covering)
@@ -161,14 +156,6 @@ internal sealed class NearCache
 
     private void Commit(string key, CachedEntry? entry)
     {
-        if (_affixDeletes.Count > 0 && !_covered.ContainsKey(key))
-        {
-            foreach (var delete in _affixDeletes)
-            {
-                if (delete.Covers(key))
-                    Cover(key, delete);
-            }
-        }
         if (!_covered.TryGetValue(key, out var covered))
         {
             Show(key, entry);

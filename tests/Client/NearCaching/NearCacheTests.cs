@@ -130,20 +130,15 @@ public class NearCacheTests
         Assert.Equal("1", Value("a1"));
     }
 
-    [Theory]
-    [InlineData(true, null)]
-    [InlineData(false, "1")]
-    public void An_own_delete_by_prefix_hides_the_keys_that_come_before_its_answer(bool tookEffect, string? afterwards)
+    /// <summary>FusionCache's backplane hears its messages so.</summary>
+    [Fact]
+    public void New_keys_that_come_before_the_answer_to_an_own_delete_by_prefix_are_told()
     {
         var byPrefix = Begin(LocalWrite.DeletePrefix("a"));
         _cache.Take("a1", "1"u8);
-        _cache.Take("b1", "2"u8);
-        Assert.Equal(["b1=2"], _told);
+        _cache.End(byPrefix, tookEffect: true);
 
-        _cache.End(byPrefix, tookEffect);
-        _cache.Take("a2", "3"u8);
-
-        Assert.Equal((afterwards, "3"), (Value("a1"), Value("a2")));
+        Assert.Equal(["a1=1", "a1=gone"], _told);
     }
 
     private LocalWrite Begin(LocalWrite write)
