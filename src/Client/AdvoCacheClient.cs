@@ -131,7 +131,7 @@ public sealed partial class AdvoCacheClient : IAsyncDisposable, IDisposable
     public Task WaitUntilLoadedAsync(CancellationToken token = default) => _session.Ready.WaitAsync(token);
 
     /// <summary>
-    /// Waits up to 2 s for the answers to what is under way, if it is connected; what has none by then fails. Then it frees the locks that it has taken, and says goodbye to the cluster, unless
+    /// Waits up to 2 s for the answers to what is under way; what has none by then fails. Then it frees the locks that it has taken, and says goodbye to the cluster, unless
     /// <see cref="AdvoCacheClientOptions.LeaveOnDispose"/> is off. A node that does not answer the goodbye is waited for no longer than a few seconds.
     /// </summary>
     public async ValueTask DisposeAsync()
@@ -139,8 +139,7 @@ public sealed partial class AdvoCacheClient : IAsyncDisposable, IDisposable
         if (Interlocked.Exchange(ref _isClosed, 1) != 0)
             return;
         // Before the locks go: those writes may have their fences.
-        if (State == ConnectionState.Connected)
-            await _requests.WaitUntilEmptyAsync().WaitAsync(LastAnswers).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _requests.WaitUntilEmptyAsync().WaitAsync(LastAnswers).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _closing.CancelAsync().ConfigureAwait(false);
         await FreeLocksAsync().ConfigureAwait(false);
         await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

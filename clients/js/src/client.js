@@ -230,7 +230,7 @@ export class AdvoCache extends LocalReads {
     async #close() {
         this.#creations.close();
         this.#locks.close();
-        if (this.state === 'connected' && this.#requests.length > 0)
+        if (this.#requests.length > 0)
             await this.#lastAnswers();
         // Only now: those writes may have their fences.
         await this.#locks.releaseAll();

@@ -84,11 +84,12 @@ export class Connection {
         this.#socket.send(message);
     }
 
-    /** Ends the connection when nothing is heard for that long, in spite of asking in the middle of it. A new limit takes the old one's place. */
+    /** Ends the connection when nothing is heard for that long, in spite of asking in the middle of it. A new limit takes the old one's place; `Infinity` is none. */
     limitSilence(ms) {
         this.#stopWatching();
         // What is due between two looks waits for the next.
-        this.#stopWatching = every(ms / 8, () => this.#checkSilence(ms));
+        if (ms < Infinity)
+            this.#stopWatching = every(ms / 8, () => this.#checkSilence(ms));
     }
 
     /** Says goodbye: the server lets the client's locks and its place in the sheet go at once. */

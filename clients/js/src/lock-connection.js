@@ -1,7 +1,7 @@
 import { Connection } from './connection.js';
 import { closed, notInTime } from './errors.js';
 import { Fifo } from './fifo.js';
-import { lockOpenRequest } from './requests.js';
+import { lockOpenRequest, touchRequest } from './requests.js';
 import { deferred, setTimer } from './timing.js';
 
 /** A connection for one lock at a time: a waiting lock holds up everything behind it, and a lock lives no longer than its connection. */
@@ -26,6 +26,7 @@ export class LockConnection {
         this.#connection = new Connection(url, options, lockOpenRequest(options, replaces), {
             opened: (at) => this.#opened.resolve(at.session),
             heard: (message) => this.#hear(message),
+            silent: () => this.ask(touchRequest([]), options.requestTimeoutMs).catch(() => {}),
             ended: ({ error }) => {
                 this.#connection.cut();
                 this.#over(error);
@@ -64,6 +65,11 @@ export class LockConnection {
         } finally {
             clearTimeout(timer);
         }
+    }
+
+    /** @see Connection#limitSilence */
+    limitSilence(ms) {
+        this.#connection.limitSilence(ms);
     }
 
     /** Says goodbye. What waits for an answer fails with the error. */

@@ -6,6 +6,8 @@ const UNLOCK_TIMEOUT_MS = 2_000;
 /** A lock that came within this part of its time is taken to have been given when it was asked for. */
 const FRESH_PART = 6;
 const SHORTEST_PAUSE_MS = 50;
+/** A node ends a connection that it has not heard for 40 s, and frees its lock. The holder has to notice before, and looks only now and then. */
+const LONGEST_SILENCE_MS = 30_000;
 
 /** A third of the lock's time. After a refusal or a late answer, half of what is left: the other half is for the renewal. */
 const pauseBeforeRenewal = (leftMs, ttlMs) => Math.min(Math.max(leftMs / 2, SHORTEST_PAUSE_MS), leftMs, ttlMs / 3);
@@ -84,6 +86,7 @@ export class LockSession {
         }
         this.#token = reply.token;
         this.#holdFrom(since, ttlSeconds);
+        this.#connection.limitSilence(Math.min(3 * this.#options.keepAliveTimeoutMs, LONGEST_SILENCE_MS));
         this.#wait(ttlSeconds, autoRenew);
         if (!this.isHeld)
             throw unavailable('The lock was lost before this client had heard of it.');
@@ -155,6 +158,8 @@ export class LockSession {
             return;
         this.#isOver = true;
         clearTimeout(this.#timer);
+        // Its next user may wait for long.
+        this.#connection.limitSilence(Infinity);
         if (isFree)
             this.#pool.giveBack(this.#connection);
         else

@@ -208,6 +208,30 @@ test('A lock that is renewed too late is lost', async () => {
     await held.release();
 });
 
+test('A long lock is lost when its node has been silent for long: that would end the connection, and give the lock away', async () => {
+    const node = await start(
+        async (peer) => {
+            await peer.open();
+            while (await peer.next())
+                peer.send({ success: true });
+        },
+        async (peer) => {
+            await peer.open();
+            await peer.next();
+            peer.send({ success: true, key: 'job', index: 7, token: 7 });
+            assert.deepEqual(await peer.next(), { action: 'touch', keys: [] });
+            peer.send({ success: true });
+            await peer.next();
+            await peer.closed;
+        });
+    const client = await open(node, { keepAliveTimeoutMs: 400 });
+
+    const held = await client.lock('job', { ttlSeconds: 300, waitMs: 0 });
+
+    await until('it is lost', () => held.lost.aborted);
+    assert.match(held.lost.reason.message, /has been silent/);
+});
+
 test('A lock whose renewal is refused twice is renewed before its time is over', async () => {
     let isRenewed = false;
     const node = await start(

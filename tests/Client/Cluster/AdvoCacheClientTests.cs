@@ -338,6 +338,18 @@ public sealed class AdvoCacheClientTests(SingleNodeFixture fixture) : ClientTest
     }
 
     [Fact]
+    public async Task A_write_is_carried_out_also_if_its_client_was_still_connecting_at_its_end()
+    {
+        var options = OptionsFor([fixture.Node], NewSheet());
+        await using var other = await AdvoCacheClient.ConnectAsync(options);
+
+        await using (var job = AdvoCacheClient.Start(options))
+            job.Set("k", 1);
+
+        Assert.NotNull(await other.FetchAsync("k"));
+    }
+
+    [Fact]
     public async Task A_node_that_is_silent_does_not_hold_up_the_end_of_a_client()
     {
         var client = await Connect(fixture.Node, NewSheet());
