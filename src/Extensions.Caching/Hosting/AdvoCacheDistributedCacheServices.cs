@@ -39,5 +39,9 @@ public static class AdvoCacheDistributedCacheServices
     }
 
     internal static AdvoCacheClient ClientOf(this IServiceProvider provider, AdvoCacheDistributedCacheOptions options)
-        => options.Client is { } own ? provider.GetRequiredKeyedService<AdvoCacheClient>(own) : provider.GetRequiredService<AdvoCacheClient>();
+    {
+        // In any case, since it may be the cache's own: the container disposes first what it was asked for last, and the cache needs its client to the end.
+        var everybodys = provider.GetRequiredService<AdvoCacheClient>();
+        return options.Client is { } own ? provider.GetRequiredKeyedService<AdvoCacheClient>(own) : everybodys;
+    }
 }

@@ -8,6 +8,7 @@ using AdvoCache.Tests.Extensions.Caching.Contract;
 using AdvoCache.Tests.Extensions.Caching.Nodes;
 using AdvoCache.Tests.Support;
 using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 
@@ -336,6 +337,25 @@ public sealed class RenewalTests : IDisposable
         await _cache.DisposeAsync();
 
         await Eventually.Until("the other has the new end", () => EndFor(_otherClient) == start + 70_000);
+    }
+
+    /// <summary>As a health check asks for it, long after the sessions have asked for the cache.</summary>
+    [Fact]
+    public async Task A_container_that_ends_tells_of_uses_also_if_it_was_asked_for_the_client_later()
+    {
+        var options = NodeFixture.OptionsFor(_node, NodeFixture.NewName());
+        await using var other = await AdvoCacheClient.ConnectAsync(options);
+        var start = Now();
+        await using (var services = new ServiceCollection().AddAdvoCacheDistributedCache(new() { Client = options, KeyPrefix = _prefix, Time = _clock }).BuildServiceProvider())
+        {
+            var cache = services.GetRequiredService<IDistributedCache>();
+            await services.GetRequiredService<AdvoCacheClient>().WaitUntilLoadedAsync();
+            await cache.SetAsync("k", Value, Minute);
+            _clock.Advance(TimeSpan.FromSeconds(10));
+            Assert.Equal(Value, await cache.GetAsync("k"));
+        }
+
+        await Eventually.Until("the other has the new end", () => EndFor(other) == start + 70_000);
     }
 
     [Fact]
