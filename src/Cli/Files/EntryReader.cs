@@ -49,8 +49,8 @@ internal static class EntryReader
             if (root.ValueKind != JsonValueKind.Object || !root.TryGetProperty(KeyField, out var key) || key.ValueKind != JsonValueKind.String
                 || !root.TryGetProperty(ValueField, out var value))
                 return null;
-            var ttl = root.TryGetProperty(TtlField, out var ttlMs) && ttlMs.ValueKind == JsonValueKind.Number && ttlMs.TryGetInt64(out var ms) && ms > 0 && ms <= Durations.Longest.TotalMilliseconds
-                ? TimeSpan.FromMilliseconds(ms)
+            var ttl = root.TryGetProperty(TtlField, out var ttlMs) && ttlMs.ValueKind == JsonValueKind.Number && ttlMs.TryGetInt64(out var ms) && ms > 0
+                ? TimeSpan.FromMilliseconds(Math.Min(ms, Durations.Longest.TotalMilliseconds))
                 : default(TimeSpan?);
             // What "get --json" prints, or an object of all keys that happens to have these two.
             if (root.GetPropertyCount() > (ttl is null ? 2 : 3))

@@ -49,6 +49,16 @@ public sealed class FileTests(NodeFixture fixture) : CommandTest(fixture.Node)
         AssertOneLine(await Run("export", file, "--with-ttl", "--object"), 2, "not with --object");
     }
 
+    /// <summary>A node takes longer ones than this program does, and so an export may have them.</summary>
+    [Fact]
+    public async Task A_time_to_live_of_centuries_is_imported_as_the_longest()
+    {
+        var imported = await RunWith("""{"key":"a","value":1,"ttlMs":9999999999000}""", "import", "-", "--json");
+
+        Assert.Equal("{\"read\":1,\"set\":1,\"failed\":0}", imported.Text);
+        Assert.InRange(TimeSpan.FromMilliseconds(await TtlOf("a")).TotalDays, 36_499, 36_501);
+    }
+
     private async Task<long> TtlOf(string key)
     {
         using var told = System.Text.Json.JsonDocument.Parse(await Do("get", key, "--json"));
