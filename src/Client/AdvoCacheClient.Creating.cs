@@ -210,7 +210,7 @@ public sealed partial class AdvoCacheClient
     }
 
     /// <summary>Whether the cluster could not be asked, though this client goes on.</summary>
-    private bool IsAway(AdvoCacheException failure) => failure.Code == ErrorCode.Unavailable && State != ConnectionState.Closed && Volatile.Read(ref _isClosed) == 0;
+    private bool IsAway(AdvoCacheException failure) => failure.Code == ErrorCode.Unavailable && State != ConnectionState.Closed && !IsDisposed;
 
     private async Task<T?> ReadOrMakeAsync<T>(
         string key, Func<CancellationToken, Task<T>> factory, JsonTypeInfo<T> type, CreateOptions options, HeldLock? held, CancellationToken token)

@@ -29,7 +29,7 @@ public sealed partial class AdvoCacheClient
     public async Task<HeldLock?> LockAsync(string name, LockOptions? options = null, CancellationToken token = default)
     {
         Checked.Text(name);
-        if (Volatile.Read(ref _isClosed) != 0)
+        if (IsDisposed)
             throw AdvoCacheException.Closed();
         using var activity = ClientMetrics.Activities.StartActivity("lock", ActivityKind.Client);
         try
@@ -76,7 +76,7 @@ public sealed partial class AdvoCacheClient
             {
                 // A connection that is given up in the middle says so in its own way.
                 token.ThrowIfCancellationRequested();
-                if (_closing.IsCancellationRequested)
+                if (IsDisposed)
                     throw AdvoCacheException.Closed();
                 // Another node, and a place at the end of the queue.
                 lastFailure = lost;
@@ -112,7 +112,7 @@ public sealed partial class AdvoCacheClient
             // Its owner may never dispose one that is left to run out.
             _ = held.ReleaseAsync();
         });
-        if (!_closing.IsCancellationRequested)
+        if (!IsDisposed)
             return;
         await held.DisposeAsync().ConfigureAwait(false);
         throw AdvoCacheException.Closed();

@@ -15,9 +15,6 @@ public sealed partial class AdvoCacheClient : IAsyncDisposable, IDisposable
     /// <summary>The grain of timeouts and of touches.</summary>
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>So long they are waited for when it is disposed.</summary>
-    private static readonly TimeSpan LastAnswers = TimeSpan.FromSeconds(2);
-
     private readonly AdvoCacheClientOptions _options;
     private readonly ILogger _logger;
     private readonly NearCache _cache = new();
@@ -139,7 +136,7 @@ public sealed partial class AdvoCacheClient : IAsyncDisposable, IDisposable
         if (Interlocked.Exchange(ref _isClosed, 1) != 0)
             return;
         // Before the locks go: those writes may have their fences.
-        await _requests.WaitUntilEmptyAsync().WaitAsync(LastAnswers).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _requests.WaitUntilEmptyAsync().WaitAsync(_options.LastAnswers).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _closing.CancelAsync().ConfigureAwait(false);
         await FreeLocksAsync().ConfigureAwait(false);
         await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -162,6 +159,9 @@ public sealed partial class AdvoCacheClient : IAsyncDisposable, IDisposable
             throw CutOff();
         _requests.Add(request, _options.RequestTimeout);
     }
+
+    /// <summary>From the moment that it is disposed, while it still waits for its last answers.</summary>
+    private bool IsDisposed => Volatile.Read(ref _isClosed) != 0;
 
     private bool IsCutOff => State != ConnectionState.Closed && Lag > _options.RequestTimeout;
 

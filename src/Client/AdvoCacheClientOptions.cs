@@ -84,6 +84,9 @@ public sealed record AdvoCacheClientOptions
         return true;
     }
 
+    /// <summary>How long a client that is disposed waits for them.</summary>
+    internal TimeSpan LastAnswers { get; init; } = TimeSpan.FromSeconds(2);
+
     /// <summary>As long as a timer can wait, for waits that may be without end.</summary>
     internal static TimeSpan Bounded(TimeSpan wait) => wait == Timeout.InfiniteTimeSpan || wait > LongestWait ? LongestWait : wait;
 

@@ -35,13 +35,17 @@ public static class AdvoCacheDistributedCacheServices
         client.Validate();
         services.TryAddKeyedSingleton(client, (provider, _) => AdvoCacheClient.Start(
             client with { LeaveOnDispose = false }, provider.GetService<ILoggerFactory>()?.CreateLogger(typeof(AdvoCacheClient).FullName ?? nameof(AdvoCacheClient))));
-        services.TryAddSingleton(provider => provider.GetRequiredKeyedService<AdvoCacheClient>(client));
+        var alias = ServiceDescriptor.Singleton(provider => provider.GetRequiredKeyedService<AdvoCacheClient>(client));
+        services.TryAdd(alias);
+        // By its alias, if that counts. Or the container, asked for that later, would dispose the client before the cache.
+        services.TryAddKeyedSingleton(client, (provider, _) => new OwnClient(
+            services.LastOrDefault(static service => service.ServiceType == typeof(AdvoCacheClient) && !service.IsKeyedService) == alias
+                ? provider.GetRequiredService<AdvoCacheClient>()
+                : provider.GetRequiredKeyedService<AdvoCacheClient>(client)));
     }
 
     internal static AdvoCacheClient ClientOf(this IServiceProvider provider, AdvoCacheDistributedCacheOptions options)
-    {
-        // In any case, since it may be the cache's own: the container disposes first what it was asked for last, and the cache needs its client to the end.
-        var everybodys = provider.GetRequiredService<AdvoCacheClient>();
-        return options.Client is { } own ? provider.GetRequiredKeyedService<AdvoCacheClient>(own) : everybodys;
-    }
+        => options.Client is { } own ? provider.GetRequiredKeyedService<OwnClient>(own).Client : provider.GetRequiredService<AdvoCacheClient>();
+
+    private sealed record OwnClient(AdvoCacheClient Client);
 }

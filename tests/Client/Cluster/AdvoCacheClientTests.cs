@@ -324,7 +324,7 @@ public sealed class AdvoCacheClientTests(SingleNodeFixture fixture) : ClientTest
     public async Task Writes_that_nobody_awaits_are_carried_out_before_the_end_of_their_client(bool leaves)
     {
         const int Writes = 500;
-        var options = OptionsFor([fixture.Node], NewSheet()) with { LeaveOnDispose = leaves };
+        var options = OptionsFor([fixture.Node], NewSheet()) with { LeaveOnDispose = leaves, LastAnswers = Eventually.DefaultTimeout };
         await using var other = await AdvoCacheClient.ConnectAsync(options with { LocalCopy = false });
 
         await using (var job = await AdvoCacheClient.ConnectAsync(options))
@@ -340,7 +340,7 @@ public sealed class AdvoCacheClientTests(SingleNodeFixture fixture) : ClientTest
     [Fact]
     public async Task A_write_is_carried_out_also_if_its_client_was_still_connecting_at_its_end()
     {
-        var options = OptionsFor([fixture.Node], NewSheet());
+        var options = OptionsFor([fixture.Node], NewSheet()) with { LastAnswers = Eventually.DefaultTimeout };
         await using var other = await AdvoCacheClient.ConnectAsync(options);
 
         await using (var job = AdvoCacheClient.Start(options))

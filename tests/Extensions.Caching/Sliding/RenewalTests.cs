@@ -359,6 +359,17 @@ public sealed class RenewalTests : IDisposable
     }
 
     [Fact]
+    public async Task A_cache_with_its_own_client_does_not_ask_the_container_for_another()
+    {
+        await using var services = new ServiceCollection()
+            .AddAdvoCacheDistributedCache(new() { Client = NodeFixture.OptionsFor(_node, NodeFixture.NewName()) })
+            .AddSingleton<AdvoCacheClient>(static _ => throw new InvalidOperationException("Its cluster is down."))
+            .BuildServiceProvider();
+
+        await services.GetRequiredService<IDistributedCache>().SetAsync("k", Value, Minute);
+    }
+
+    [Fact]
     public async Task A_disposed_cache_still_reads_and_tells_of_no_use()
     {
         await _cache.SetAsync("k", Value, Minute);

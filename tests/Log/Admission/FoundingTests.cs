@@ -45,12 +45,18 @@ public sealed class FoundingTests : IDisposable
                 var asked = _other.GetContextAsync();
                 if (await Task.WhenAny(asked, admitted).WaitAsync(Eventually.DefaultTimeout) == admitted)
                     return;
-                using var link = new LinkSocket((await (await asked).AcceptWebSocketAsync(subProtocol: null)).WebSocket);
-                await LinkHandshake.AcceptAsync(link, options.Secret, default);
-                await link.SendAsync((standing with { MemberNames = names }).Encode(), default);
-                await link.CloseAsync("answered");
+                // Who has waited too long for it asks again.
+                await Task.WhenAny(Answer(await asked, options.Secret, standing with { MemberNames = names }));
             }
             while (!isOver());
         }
+    }
+
+    private static async Task Answer(HttpListenerContext asked, ReadOnlyMemory<byte> secret, Standing standing)
+    {
+        using var link = new LinkSocket((await asked.AcceptWebSocketAsync(subProtocol: null)).WebSocket);
+        await LinkHandshake.AcceptAsync(link, secret, default);
+        await link.SendAsync(standing.Encode(), default);
+        await link.CloseAsync("answered");
     }
 }
