@@ -88,7 +88,7 @@ export class Connection {
     limitSilence(ms) {
         this.#stopWatching();
         // What is due between two looks waits for the next.
-        if (ms < Infinity)
+        if (ms < Infinity && !this.#isEnded)
             this.#stopWatching = every(ms / 8, () => this.#checkSilence(ms));
     }
 
