@@ -504,7 +504,7 @@ internal sealed class DurableLog : IAsyncDisposable
     private void ThrowIfGivenUp(long index, long leadersTerm)
     {
         // A leader that was restarted may not know the term of the entry before its first.
-        if (index > LastCommittedEntryIndex || index < _entries.First || leadersTerm == SegmentedLog.UnknownTerm || _entries.TermOf(index) == leadersTerm)
+        if (index > LastCommittedEntryIndex || index < _entries.First || leadersTerm == RaftMessage.NoTerm || _entries.TermOf(index) == leadersTerm)
             return;
         var givenUp = DamagedLogException.GivenUp(index);
         Fail(givenUp);

@@ -11,16 +11,13 @@ internal sealed class SegmentedLog
 {
     internal const int SegmentBytes = 8 * 1024 * 1024;
 
-    /// <summary>No entry has it. 0 would not do: the founder of a cluster leads in that.</summary>
-    internal const long UnknownTerm = -1;
-
     private readonly List<Segment> _segments = [];
     private readonly List<Slot> _slots = [];
     private readonly RecentRecords _recent;
     private readonly CommitMark _commitMark;
     private readonly int _segmentBytes;
     private readonly Action<Exception> _failed;
-    private long _baseTerm = UnknownTerm;
+    private long _baseTerm = RaftMessage.NoTerm;
 
     /// <summary>Opens the log behind a snapshot (0, 0: there is none). A tail that was being written when this node ended is cut off.</summary>
     /// <param name="directory">Of its files.</param>
@@ -67,7 +64,7 @@ internal sealed class SegmentedLog
     /// <summary>What <see cref="TakeBefore"/> gave goes there.</summary>
     internal SpareFiles Spares { get; }
 
-    /// <summary>The term of an entry that it holds, or of the last one before <see cref="First"/>. That is <see cref="UnknownTerm"/> if it was opened with a later snapshot.</summary>
+    /// <summary>The term of an entry that it holds, or of the last one before <see cref="First"/>. That is <see cref="RaftMessage.NoTerm"/> if it was opened with a later snapshot.</summary>
     internal long TermOf(long index) => index < First ? _baseTerm : _slots[SlotOf(index)].Term;
 
     /// <summary>Of the records from one entry up to another, without that. It holds both.</summary>
