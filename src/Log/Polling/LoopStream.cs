@@ -113,6 +113,8 @@ internal sealed class LoopStream : Stream, IWatcher
 
     protected override void Dispose(bool disposing)
     {
+        // A read that was filled meanwhile may use up the signal.
+        _reads.MayStopShort = true;
         _loop.Forget(_descriptor, this);
         _socket.Dispose();
         _reads.SignalElsewhere();

@@ -102,6 +102,28 @@ public sealed class GroupReceiveTests : IDisposable
         Assert.Equal([7], await reads[1]);
     }
 
+    [AioFact]
+    public async Task The_read_behind_one_that_was_filled_as_it_was_closed_does_not_wait()
+    {
+        var clients = Connect(2);
+        var closed = clients[0].Stream;
+        Task<int>? next = null;
+        _ = closed.AfterNextByte(() => next = closed.ReadAsync(new byte[1]).AsTask(), room: 2);
+        var onTheLoop = clients[1].Stream.AfterNextByte(() =>
+        {
+            Assert.True(closed.TryBorrowRead(out _));
+            clients[0].Dispose();
+            // The one signal for that comes first.
+            ((IWatcher)closed).Ready(Readiness.Readable);
+            closed.GiveBackRead([7]);
+            Assert.True(next?.IsFaulted);
+        });
+
+        clients[1].Send(1);
+
+        await onTheLoop.WaitAsync(Patience);
+    }
+
     private async Task<List<int>> UnreadAsEachGoesOn(int count)
     {
         var clients = Connect(count);

@@ -35,9 +35,9 @@ internal sealed class HeldLoop : IDisposable
 internal static class NextByte
 {
     /// <summary>Does something on the thread that notices the byte.</summary>
-    internal static async Task AfterNextByte(this Stream stream, Action then)
+    internal static async Task AfterNextByte(this Stream stream, Action then, int room = 1)
     {
-        Assert.Equal(1, await stream.ReadAsync(new byte[1]).ConfigureAwait(false));
+        Assert.Equal(1, await stream.ReadAsync(new byte[room]).ConfigureAwait(false));
         then();
     }
 }
