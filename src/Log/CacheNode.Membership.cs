@@ -139,6 +139,12 @@ public sealed partial class CacheNode
         // The last voter may have to be elected once more before it knows that it is alone. This one goes when that one says so.
         if (table.Find(_members.Name) is null && _members is { IsAdmitted: true, Self.IsVoter: true } && _members.Table.Voters.Count() == 2)
             return;
+        Adopt(table);
+    }
+
+    /// <summary>Works with a table that is committed, unless this node has a newer one.</summary>
+    private void Adopt(MemberTable table)
+    {
         if (!_members.Adopt(table))
             return;
         _logger.MembersChanged(string.Join(", ", table.Members.Select(static member => member.Name + (member.IsVoter ? "" : " (joining)"))));
@@ -149,14 +155,31 @@ public sealed partial class CacheNode
             _store.Broken.TrySetResult(removal);
     }
 
-    /// <summary>Stops this node if the others have gone on without it.</summary>
-    private async Task LearnOfRemovalAsync(CancellationToken token)
+    /// <summary>
+    /// Asks the others for their tables while this node is cut off, since the log need not tell it: they end its connections when they apply its removal,
+    /// and without the news of a new voter there may be no leader to bring any (docs/adr/0014).
+    /// </summary>
+    private async Task LearnOfMembersAsync(CancellationToken token)
     {
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1), _time);
         while (await timer.WaitForNextTickAsync(token))
         {
-            if (IsCutOff && _members.IsAdmitted && await _admission.FindRemovalAsync(_store.ClusterId, token) is { } removal)
-                _store.Broken.TrySetResult(removal);
+            if (!IsCutOff || !_members.IsAdmitted)
+                continue;
+            foreach (var other in await _admission.AskAllAsync(token))
+                LearnFrom(other);
         }
+    }
+
+    private void LearnFrom(Standing other)
+    {
+        // One that has not replayed its log yet names no cluster, and its table may be another's.
+        if (other.Cluster == ClusterId.None || other.Cluster != _store.ClusterId || other.Table.Version <= _members.Table.Version)
+            return;
+        var self = other.Table.Find(_members.Name);
+        if (self?.Incarnation == _members.Incarnation)
+            Adopt(other.Table);
+        else
+            _store.Broken.TrySetResult(new RemovedException(_members.Name, isReplaced: self is not null));
     }
 }

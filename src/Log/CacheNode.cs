@@ -184,7 +184,7 @@ public sealed partial class CacheNode : IAsyncDisposable
         _loops.Add(supervisor.RunAsync(KeepVolumeDutyAsync));
         _loops.Add(supervisor.RunAsync(HousekeepAsync));
         _loops.Add(supervisor.RunAsync(FlushTouchesAsync));
-        _loops.Add(supervisor.RunAsync(LearnOfRemovalAsync));
+        _loops.Add(supervisor.RunAsync(LearnOfMembersAsync));
     }
 
     /// <summary>

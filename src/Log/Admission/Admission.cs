@@ -53,18 +53,9 @@ internal sealed class Admission(MemberDirectory members, ReadOnlyMemory<byte> se
         WaitsFor = null;
     }
 
-    /// <summary>
-    /// Asks whether this node has a part in its cluster any more. The log need not tell it: the others end its connections when they apply the change that removes it.
-    /// </summary>
-    internal async Task<RemovedException?> FindRemovalAsync(ClusterId cluster, CancellationToken token)
-    {
-        foreach (var (standing, _) in await Task.WhenAll(Others().Select(other => AskAsync(other, token))))
-        {
-            if (standing is not null && standing.Cluster == cluster && standing.MembersVersion > members.Table.Version && standing.Incarnation != members.Incarnation)
-                return new(members.Name, isReplaced: standing.Incarnation is not null);
-        }
-        return null;
-    }
+    /// <summary>What the other members are, as far as they answer.</summary>
+    internal async Task<Standing[]> AskAllAsync(CancellationToken token)
+        => [.. (await Task.WhenAll(Others().Select(other => AskAsync(other, token)))).Select(static answer => answer.Standing).OfType<Standing>()];
 
     private async Task<bool> TryAsync(Func<TransferredState, Task> seed, CancellationToken token)
     {
@@ -96,9 +87,9 @@ internal sealed class Admission(MemberDirectory members, ReadOnlyMemory<byte> se
         var names = members.Table.Names;
         foreach (var (other, standing) in others.Zip(standings))
         {
-            if (string.Equals(standing?.MemberNames, names, StringComparison.Ordinal))
+            if (string.Equals(standing?.Table.Names, names, StringComparison.Ordinal))
                 continue;
-            Wait($"{other.Name} has the members {standing?.MemberNames}, and this node {names}: a new cluster starts when all name the same in ADVO_MEMBERS");
+            Wait($"{other.Name} has the members {standing?.Table.Names}, and this node {names}: a new cluster starts when all name the same in ADVO_MEMBERS");
             return false;
         }
         members.Admit(incarnation: 0);

@@ -16,19 +16,12 @@ internal sealed class JoinServer(
     private static readonly TimeSpan ReachedWithin = TimeSpan.FromSeconds(2);
 
     /// <summary>What this node is, for another one.</summary>
-    internal Standing StandingFor(string name)
+    internal Standing Standing()
     {
         var kind = !members.IsAdmitted ? StandingKind.Empty
             : log.LastEntryIndex == 0 && log.Promises.Term == 0 ? StandingKind.Founding
             : StandingKind.Member;
-        var table = members.Table;
-        return new(kind, isLeading(), log.Promises.Term, log.LastEntryIndex)
-        {
-            Cluster = store.ClusterId,
-            MembersVersion = table.Version,
-            MemberNames = table.Names,
-            Incarnation = table.Find(name)?.Incarnation,
-        };
+        return new(kind, isLeading(), log.Promises.Term, log.LastEntryIndex, store.ClusterId, members.Table);
     }
 
     /// <summary>Gives the other node a new incarnation and the state; makes it a voter when it says that it is ready.</summary>

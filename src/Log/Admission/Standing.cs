@@ -1,27 +1,14 @@
 using System.Buffers;
-using System.Text;
 using AdvoCache.Core;
 
 namespace AdvoCache.Log;
 
-/// <summary>What a node answers when another one asks what it is.</summary>
-internal sealed record Standing(StandingKind Kind, bool IsLeader, long Term, long LastEntry)
+/// <summary>What a node answers when another one asks what it is. <paramref name="Cluster"/> is none if it has heard of none.</summary>
+internal sealed record Standing(StandingKind Kind, bool IsLeader, long Term, long LastEntry, ClusterId Cluster, MemberTable Table)
 {
-    /// <summary>None: it has heard of none.</summary>
-    internal ClusterId Cluster { get; init; }
-
-    /// <summary>Of its table of members.</summary>
-    internal LogIndex MembersVersion { get; init; }
-
-    /// <summary>The <see cref="MemberTable.Names"/> of that.</summary>
-    internal string MemberNames { get; init; } = "";
-
-    /// <summary>The incarnation of who asks that counts by that table; null: it is no member.</summary>
-    internal ulong? Incarnation { get; init; }
-
     internal ReadOnlyMemory<byte> Encode()
     {
-        var output = new ArrayBufferWriter<byte>(32);
+        var output = new ArrayBufferWriter<byte>();
         var writer = new ByteWriter(output);
         writer.Byte((byte)LinkMessage.Standing);
         writer.Byte((byte)Kind);
@@ -29,10 +16,8 @@ internal sealed record Standing(StandingKind Kind, bool IsLeader, long Term, lon
         writer.Signed(Term);
         writer.Signed(LastEntry);
         writer.Fixed64(Cluster.Value);
-        writer.Signed(MembersVersion.Value);
-        writer.Bytes(Encoding.UTF8.GetBytes(MemberNames));
-        writer.Bool(Incarnation is not null);
-        writer.Fixed64(Incarnation ?? 0);
+        writer.Signed(Table.Version.Value);
+        writer.Bytes(Table.Encode().Span);
         return output.WrittenMemory;
     }
 
@@ -41,15 +26,8 @@ internal sealed record Standing(StandingKind Kind, bool IsLeader, long Term, lon
         var reader = new ByteReader(message);
         if ((LinkMessage)reader.Byte() != LinkMessage.Standing)
             return null;
-        var standing = new Standing((StandingKind)reader.Byte(), reader.Bool(), reader.Signed(), reader.Signed())
-        {
-            Cluster = new(reader.Fixed64()),
-            MembersVersion = new(reader.Signed()),
-            MemberNames = Encoding.UTF8.GetString(reader.Bytes().Span),
-        };
-        var isMember = reader.Bool();
-        var incarnation = reader.Fixed64();
-        return reader.Failed ? null : standing with { Incarnation = isMember ? incarnation : null };
+        var (kind, isLeader, term, lastEntry, cluster) = ((StandingKind)reader.Byte(), reader.Bool(), reader.Signed(), reader.Signed(), new ClusterId(reader.Fixed64()));
+        return MemberTable.Decode(new(reader.Signed()), reader.Bytes()) is { } table && !reader.Failed ? new(kind, isLeader, term, lastEntry, cluster, table) : null;
     }
 }
 

@@ -8,7 +8,7 @@ namespace AdvoCache.Log;
 /// <summary>How both ends of a node link prove themselves, before anything else is said.</summary>
 internal static class LinkHandshake
 {
-    private const int Form = 5;
+    private const int Form = 6;
 
     /// <summary>For all of it, on both sides: a node that hangs accepts connections and answers nothing.</summary>
     internal static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);

@@ -46,7 +46,7 @@ internal sealed class LinkServer(RaftPeers peers, Func<LeaderTerm?> leading, Joi
         link.ReceiveAhead(stopping);
         if (other.Purpose == LinkPurpose.Ask)
         {
-            await link.SendAsync(joins.StandingFor(other.Name).Encode(), stopping);
+            await link.SendAsync(joins.Standing().Encode(), stopping);
         }
         else if (other.Purpose == LinkPurpose.Fetch)
         {

@@ -171,6 +171,47 @@ public sealed class MembershipTests(ITestOutputHelper output) : IAsyncLifetime
         await Write(last);
     }
 
+    /// <summary>It would refuse the newcomer its vote, and not ask for that one's.</summary>
+    [Fact]
+    public async Task A_voter_that_has_not_heard_of_the_new_one_elects_a_leader_with_it()
+    {
+        var (n1, n2, n3) = (Plan("n1"), Plan("n2"), Plan("n3"));
+        var first = Start(n1, n1);
+        await first.WaitUntilReady();
+        var second = await Join(n2, first, n1, n2, n3);
+        var third = Start(n3, n1, n2, n3);
+        var forget = await JoinInTwoSteps(n3, third, witness: second);
+        await Write(second);
+        _nodes.ForEach(static node => node.Kill());
+        forget();
+
+        second.Start();
+        third.Start();
+
+        await second.WaitUntilReady();
+        await AssertHasAll(second);
+    }
+
+    /// <summary>The first cannot be elected, and the newcomer would not stand.</summary>
+    [Fact]
+    public async Task A_new_voter_with_the_longer_log_leads_though_it_has_not_heard_of_its_vote()
+    {
+        var (n1, n2) = (Plan("n1"), Plan("n2"));
+        var first = Start(n1, n1);
+        await first.WaitUntilReady();
+        var second = Start(n2, n1, n2, Plan("n3"));
+        var forget = await JoinInTwoSteps(n2, second, witness: second);
+        _nodes.ForEach(static node => node.Kill());
+        StoppedLog.CutAtLast(first.DataDirectory, n2.ClientUrl, keep: false);
+        forget();
+
+        first.Start();
+        second.Start();
+
+        await first.WaitUntilReady();
+        await Write(first);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -221,11 +262,7 @@ public sealed class MembershipTests(ITestOutputHelper output) : IAsyncLifetime
         var second = Start(n2, n1, n2, Plan("n3"));
 
         await Change(HttpMethod.Post, (n2 with { RaftPort = FreePorts.Take() }).Text);
-        await Eventually.Until(
-            "the second says why it does not count",
-            async () => await second.Status() is { WaitsFor: { } reason } && reason.Contains("does not reach its Raft port", StringComparison.Ordinal),
-            NodeProcess.ReadyTimeout,
-            () => second.Output);
+        await UntilItIsNotReached(second);
         await Write(first);
 
         await Change(HttpMethod.Post, n2.Text);
@@ -361,6 +398,29 @@ public sealed class MembershipTests(ITestOutputHelper output) : IAsyncLifetime
             () => joining.Output);
         return joining;
     }
+
+    /// <summary>Gives what makes the stopped witness one that has the newcomer's vote in its log, but does not know that it is committed.</summary>
+    private async Task<Action> JoinInTwoSteps(Planned newcomer, NodeProcess joining, NodeProcess witness)
+    {
+        await Change(HttpMethod.Post, (newcomer with { RaftPort = FreePorts.Take() }).Text);
+        await UntilItIsNotReached(joining);
+        var file = Path.Combine(witness.DataDirectory, "members");
+        var before = await File.ReadAllTextAsync(file);
+        Assert.Contains("joining", before, StringComparison.Ordinal);
+        await Change(HttpMethod.Post, newcomer.Text);
+        await joining.WaitUntilReady();
+        return () =>
+        {
+            File.WriteAllText(file, before);
+            StoppedLog.CutAtLast(witness.DataDirectory, newcomer.ClientUrl, keep: true);
+        };
+    }
+
+    private static Task UntilItIsNotReached(NodeProcess newcomer) => Eventually.Until(
+        $"{newcomer.Name} says why it does not count",
+        async () => await newcomer.Status() is { WaitsFor: { } reason } && reason.Contains("does not reach its Raft port", StringComparison.Ordinal),
+        NodeProcess.ReadyTimeout,
+        () => newcomer.Output);
 
     private static Task UntilItWaits(NodeProcess newcomer) => Eventually.Until(
         $"{newcomer.Name} waits to be let in",

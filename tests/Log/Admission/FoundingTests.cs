@@ -29,16 +29,16 @@ public sealed class FoundingTests : IDisposable
         options = options with { Members = [options.Members[1] with { LinkAddress = new($"ws://127.0.0.1:{port}/node") }, options.Members[0]] };
         var members = MemberDirectory.Open(options);
         var admission = new AdvoCache.Log.Admission(members, options.Secret, new(_folder.Child("snapshots"), new(long.MaxValue), Quiet.Logger), TimeProvider.System, Quiet.Logger);
-        var standing = new Standing(otherHasBegun ? StandingKind.Founding : StandingKind.Empty, IsLeader: false, Term: 0, LastEntry: 0);
+        var standing = new Standing(otherHasBegun ? StandingKind.Founding : StandingKind.Empty, IsLeader: false, Term: 0, LastEntry: 0, Cluster: default, members.Table);
         var admitted = admission.RunAsync(static _ => Task.CompletedTask, default);
 
-        await AnswerUntil(() => admission.WaitsFor?.StartsWith("n2 has the members n2, and this node n1, n2", StringComparison.Ordinal) is true || admitted.IsCompleted, "n2");
+        await AnswerUntil(() => admission.WaitsFor?.StartsWith("n2 has the members n2, and this node n1, n2", StringComparison.Ordinal) is true || admitted.IsCompleted, members.Table.Without("n1"));
         Assert.False(members.IsAdmitted);
 
-        await AnswerUntil(() => admitted.IsCompleted, "n1, n2");
+        await AnswerUntil(() => admitted.IsCompleted, members.Table with { Members = [.. options.Members.Reverse()] });
         Assert.True(members.IsAdmitted);
 
-        async Task AnswerUntil(Func<bool> isOver, string names)
+        async Task AnswerUntil(Func<bool> isOver, MemberTable table)
         {
             do
             {
@@ -46,7 +46,7 @@ public sealed class FoundingTests : IDisposable
                 if (await Task.WhenAny(asked, admitted).WaitAsync(Eventually.DefaultTimeout) == admitted)
                     return;
                 // Who has waited too long for it asks again.
-                await Task.WhenAny(Answer(await asked, options.Secret, standing with { MemberNames = names }));
+                await Task.WhenAny(Answer(await asked, options.Secret, standing with { Table = table }));
             }
             while (!isOver());
         }

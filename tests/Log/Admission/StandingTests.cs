@@ -5,19 +5,15 @@ namespace AdvoCache.Tests.Log.Admission;
 
 public sealed class StandingTests
 {
-    private static readonly Standing Known = new(StandingKind.Member, IsLeader: true, Term: 7, LastEntry: 99)
-    {
-        Cluster = new(5),
-        MembersVersion = new(12),
-        MemberNames = "n1, n2",
-        Incarnation = 3,
-    };
+    private static readonly Standing Known = new(StandingKind.Member, IsLeader: true, Term: 7, LastEntry: 99, new ClusterId(5), new(new(12), OneOfThree.OptionsOf("n1", "").Members));
 
     [Fact]
     public void It_arrives_as_it_was_sent()
     {
-        foreach (var standing in (Standing[])[Known, Known with { Incarnation = null }, Known with { Incarnation = 0 }])
-            Assert.Equal(standing, Standing.Decode(standing.Encode()));
+        var arrived = Standing.Decode(Known.Encode())!;
+
+        Assert.Equal(Known, arrived with { Table = arrived.Table with { Members = Known.Table.Members } });
+        Assert.Equal(Known.Table.Members, arrived.Table.Members);
     }
 
     [Fact]
