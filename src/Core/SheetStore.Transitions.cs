@@ -55,6 +55,16 @@ public sealed partial class SheetStore
         }
     }
 
+    /// <summary>The order does not show: that of the expiry index is total.</summary>
+    internal void ProlongLingering(long ms, Moment latest)
+    {
+        foreach (var sheet in _sheetsByNumber.Values)
+        {
+            if (sheet.IsLingering(Now))
+                LingerUntil(sheet, sheet.Linger.ExpiresAt.After(ms) is var end && end < latest ? end : latest);
+        }
+    }
+
     internal void Put(Sheet sheet, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, Moment end, SessionId by, bool jittered = false)
     {
         var entries = sheet.Entries;

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using System.Text;
+using AdvoCache.Core;
 using AdvoCache.Host.Connections;
 using AdvoCache.Host.Fanout;
 using AdvoCache.Host.Logging;
@@ -27,7 +28,7 @@ internal static class NodeApp
     public static async Task<int> RunAsync(Settings settings, IReadOnlyList<string> warnings, CancellationToken cancellationToken)
     {
 #if PLANTED_BUGS
-        AdvoCache.Core.Planted.Bug = Environment.GetEnvironmentVariable("ADVO_TEST_PLANTED_BUG");
+        Planted.Bug = Environment.GetEnvironmentVariable("ADVO_TEST_PLANTED_BUG");
 #endif
         (settings, warnings) = WithinOpenFiles(settings, warnings);
         using var loops = new EventLoops(settings.EventLoops);
@@ -48,7 +49,9 @@ internal static class NodeApp
         Announce(app.Logger, settings, warnings);
 
         await using var node = new CacheNode(OptionsOf(settings) with { Loops = loops }, TimeProvider.System, app.Services.GetRequiredService<ILoggerFactory>());
-        using var passwords = new PasswordWorkers(settings.BcryptCost, new(node.Gossip, settings.ClusterSecret));
+        // In the pool: the log's loop may go on where a command is submitted, and the passwords' threads give way to all others.
+        var waits = new PasswordWaits(settings.SheetLinger, TimeProvider.System, prolong => _ = Task.Run(() => node.SubmitAsync(prolong, SessionId.None)));
+        using var passwords = new PasswordWorkers(settings.BcryptCost, new(node.Gossip, settings.ClusterSecret), waits);
         var replicas = new ReplicaStream(TimeProvider.System, node.Clock);
         var idle = new IdleIndex(settings.IndexInterval, TimeProvider.System);
         var writers = new OutboxWriters();

@@ -18,6 +18,9 @@ internal static class Opening
     /// <summary>Each further attempt means that somebody else made or remade the sheet in between.</summary>
     private const int MaxAttempts = 5;
 
+    /// <summary>Longer than a password takes that need not queue: what a client sends behind its open is seldom put aside.</summary>
+    private static readonly TimeSpan ReadOnAfter = TimeSpan.FromSeconds(1);
+
     internal static async ValueTask OpenAsync(ClientConnection connection, Request request)
     {
         await connection.SettleAsync();
@@ -34,68 +37,68 @@ internal static class Opening
         else if (!request.Replaces.IsEmpty && SessionName.Parse(request.Replaces.Span) is null)
             connection.Refuse(ErrorCode.BadRequest, "replaces must be the session of an earlier open"u8);
         else
-            await OpenUnlessStoppingAsync(connection, request);
+        {
+            connection.MayComeBack = request.Linger;
+            await OpenUnlessStoppingAsync(connection, new(request));
+        }
     }
 
     /// <summary>A node that stops waits for no password: checking those gives way to all other work.</summary>
-    private static async Task OpenUnlessStoppingAsync(ClientConnection connection, Request request)
+    private static async Task OpenUnlessStoppingAsync(ClientConnection connection, OpenRequest request)
     {
         var stopping = connection.Services.Stopping.Token;
         try
         {
-            await OpenAsync(connection, request, request.Sheet.ToArray(), Encoding.UTF8.GetString(request.Password.Span), stopping);
+            await OpenAsync(connection, request, stopping);
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
-            connection.Refuse(ErrorCode.Unavailable, "unavailable: this node stops, use another"u8);
+            Refuse(connection, request, ErrorCode.Unavailable, "unavailable: this node stops, use another"u8);
             connection.EndWith(CloseCodes.GoingAway, Refusals.StoppingReason);
         }
     }
 
-    private static async Task OpenAsync(ClientConnection connection, Request request, byte[] name, string password, CancellationToken stopping)
+    private static async Task OpenAsync(ClientConnection connection, OpenRequest request, CancellationToken stopping)
     {
         var services = connection.Services;
         var node = services.Node;
-        connection.MayComeBack = request.Linger;
         stopping.ThrowIfCancellationRequested();
         // Without this, a lagging follower would verify against the password of a sheet that is gone.
         if (!await node.PassReadBarrierAsync())
         {
-            connection.Refuse(ErrorCode.Unavailable, Refusals.UnavailableText(node));
+            Refuse(connection, request, ErrorCode.Unavailable, Refusals.UnavailableText(node));
             if (node.IsCutOff)
                 connection.EndWith(CloseCodes.TryAgainLater, Refusals.CutOffReason);
             return;
         }
-        var hash = node.Read(name, static (store, wanted) => store.TryFindSheet(wanted, out var sheet) ? sheet.PasswordHash : null);
+        var hash = node.Read(request.Sheet, static (store, wanted) => store.TryFindSheet(wanted, out var sheet) ? sheet.PasswordHash : null);
         if (hash is null && !request.Create)
         {
-            RefuseMissing(connection);
+            RefuseMissing(connection, request);
             return;
         }
         for (var attempt = 0; attempt < MaxAttempts; attempt++)
         {
+            // A new sheet is made also for a client that has left: its next try would else begin at the end of the queue.
             if (hash is null)
-                hash = await services.Passwords.HashAsync(name, password).WaitAsync(stopping);
-            else if (await services.Passwords.VerifyAsync(password, hash).WaitAsync(stopping) is var verified && verified is not true)
-            {
-                RefusePassword(connection, isWrong: verified is false);
+                hash = await services.Passwords.HashAsync(request.Sheet, request.Password).WaitAsync(stopping);
+            else if (!await VerifyOrRefuseAsync(connection, request, hash, stopping))
                 return;
-            }
             if (hash is null)
             {
-                RefusePassword(connection, isWrong: false);
+                RefuseTooMany(connection, request);
                 return;
             }
 
             connection.ProposedSession = services.NewSession();
-            var pending = new PendingOpen(connection, name, request);
-            var outcome = TrySubmit(connection, request, new(name, hash, services.Settings.CacheCapacity), pending) ? await pending.Outcome : null;
+            var pending = new PendingOpen(connection, request);
+            var outcome = TrySubmit(connection, request, new(request.Sheet, hash, services.Settings.CacheCapacity), pending) ? await pending.Outcome : null;
             if (outcome is { Succeeded: true })
                 return;
             if (outcome is { Refusal: Refusal.SheetNotFound })
             {
                 connection.ProposedSession = SessionId.None;
-                RefuseMissing(connection);
+                RefuseMissing(connection, request);
                 return;
             }
             if (outcome is not { Refusal: Refusal.OtherPasswordHash, Sheet: { } other })
@@ -109,43 +112,60 @@ internal static class Opening
         RefuseForNow(connection, request, maybe: false);
     }
 
-    private static bool TrySubmit(ClientConnection connection, Request request, OpenSheet open, PendingOpen pending)
+    /// <summary>A client that gives up frees its connection's place at once. The check goes on, so that its next try finds the answer.</summary>
+    private static async Task<bool> VerifyOrRefuseAsync(ClientConnection connection, OpenRequest request, byte[] hash, CancellationToken stopping)
+    {
+        var verifying = connection.Services.Passwords.VerifyAsync(request.Password, hash).WaitAsync(stopping);
+        await ((Task)verifying).WaitAsync(ReadOnAfter, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!verifying.IsCompleted && !await connection.StaysForAsync(verifying))
+        {
+            Refuse(connection, request, ErrorCode.Unavailable, "unavailable: the connection ended before its password was checked"u8);
+            return false;
+        }
+        switch (await verifying)
+        {
+            case true:
+                return true;
+            case false:
+                Refuse(connection, request, ErrorCode.InvalidPassword, "invalid password"u8);
+                connection.EndWith(CloseCodes.PolicyViolation, "invalid password"u8);
+                return false;
+            case null:
+                RefuseTooMany(connection, request);
+                return false;
+        }
+    }
+
+    private static bool TrySubmit(ClientConnection connection, OpenRequest request, OpenSheet open, PendingOpen pending)
     {
         var (node, session) = (connection.Node, connection.ProposedSession);
-        if (SessionName.Parse(request.Replaces.Span) is { } replaced)
+        if (request.Replaces is { } replaced)
             return node.TrySubmit(new ReopenSheet(open, request.Create, replaced), session, pending);
         return request.Create ? node.TrySubmit(open, session, pending) : node.TrySubmit(new OpenExistingSheet(open.Name, open.PasswordHash), session, pending);
     }
 
-    private static void RefuseMissing(ClientConnection connection) => connection.Refuse(ErrorCode.NotFound, "sheet not found"u8);
+    private static void RefuseMissing(ClientConnection connection, OpenRequest request) => Refuse(connection, request, ErrorCode.NotFound, "sheet not found"u8);
 
-    private static void RefusePassword(ClientConnection connection, bool isWrong)
-    {
-        if (isWrong)
-        {
-            connection.Refuse(ErrorCode.InvalidPassword, "invalid password"u8);
-            connection.EndWith(CloseCodes.PolicyViolation, "invalid password"u8);
-        }
-        else
-        {
-            connection.Refuse(ErrorCode.RateLimited, "too many passwords wait to be checked, try again"u8);
-        }
-    }
+    private static void RefuseTooMany(ClientConnection connection, OpenRequest request)
+        => Refuse(connection, request, ErrorCode.RateLimited, "too many passwords wait to be checked, try again"u8);
 
     /// <summary>The session may or may not come to be; a new connection starts from a clean slate.</summary>
-    private static void RefuseForNow(ClientConnection connection, Request request, bool maybe)
+    private static void RefuseForNow(ClientConnection connection, OpenRequest request, bool maybe)
     {
-        connection.Answer(new() { Id = request.Id.Span, Error = Refusals.UnavailableText(connection.Node), Code = ErrorCode.Unavailable, Maybe = maybe });
+        connection.Answer(new() { Id = request.Id, Error = Refusals.UnavailableText(connection.Node), Code = ErrorCode.Unavailable, Maybe = maybe });
         connection.EndWith(CloseCodes.TryAgainLater, "unavailable, try again"u8);
     }
 
-    /// <summary>Joins the connection to its sheet, and to its broadcasts at the very place in the log where the open stands.</summary>
-    private sealed class PendingOpen(ClientConnection connection, byte[] name, Request request) : Submission
+    private static void Refuse(ClientConnection connection, OpenRequest request, ErrorCode code, ReadOnlySpan<byte> error)
     {
-        private readonly byte[] _id = request.Id.ToArray();
-        private readonly bool _subscribes = request.Subscribe;
+        connection.Answer(new() { Id = request.Id, Error = error, Code = code });
+        connection.Flush();
+    }
+
+    /// <summary>Joins the connection to its sheet, and to its broadcasts at the very place in the log where the open stands.</summary>
+    private sealed class PendingOpen(ClientConnection connection, OpenRequest request) : Submission
+    {
         private readonly int _batchBytes = request.Batches ? Math.Min(MessageReader.MaxBatchBytes, connection.Services.Settings.MaxMessageBytes) : 0;
-        private readonly ResumePoint? _from = request is { Subscribe: true, Since: { } since } ? new(new(since), request.Epoch.ToArray()) : null;
         private readonly TaskCompletionSource<Reply?> _outcome = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         internal Task<Reply?> Outcome => _outcome.Task;
@@ -158,16 +178,16 @@ internal static class Opening
             if (reply is { Succeeded: true, Sheet: { } sheet })
             {
                 var services = connection.Services;
-                connection.Opened = new(sheet.Number, name, sheet.Entries.LongestValue);
+                connection.Opened = new(sheet.Number, request.Sheet, sheet.Entries.LongestValue);
                 connection.BatchBytes = _batchBytes;
-                services.Broadcaster.Attach(connection, connection.ProposedSession, sheet, _subscribes);
+                services.Broadcaster.Attach(connection, connection.ProposedSession, sheet, request.Subscribe);
                 connection.AnswerApplied(new()
                 {
                     Success = true,
-                    Sheet = name,
-                    Id = _id,
+                    Sheet = request.Sheet,
+                    Id = request.Id,
                     // Who comes back counts by the message that follows: until it has come, the client has heard no more than before.
-                    Index = _from is null ? reply.Index.Value : 0,
+                    Index = request.From is null ? reply.Index.Value : 0,
                     Session = SessionName.Of(connection.ProposedSession),
                     HasCluster = true,
                     Node = services.SelfUrl,
@@ -175,7 +195,7 @@ internal static class Opening
                     Nodes = services.ClientUrls,
                     BatchBytes = _batchBytes,
                 });
-                if (_subscribes)
+                if (request.Subscribe)
                     services.Node.Read((this, sheet), static (store, open) => open.Item1.Begin(open.sheet, store));
             }
             _outcome.TrySetResult(reply);
@@ -186,17 +206,17 @@ internal static class Opening
         {
             var services = connection.Services;
             var epoch = SheetEpoch.Of(store.ClusterId, sheet.Number);
-            var missed = _from?.Missed(sheet, store, services.Node.History, epoch, services.Settings.OutboxLimitBytes / 2);
-            if (_from is not null && missed is not null)
+            var missed = request.From?.Missed(sheet, store, services.Node.History, epoch, services.Settings.OutboxLimitBytes / 2);
+            if (request.From is not null && missed is not null)
             {
-                connection.Outbox.Deferred(new ResumeMessages(_from, missed), missed.Bytes);
+                connection.Outbox.Deferred(new ResumeMessages(request.From, missed), missed.Bytes);
             }
             else
             {
                 var content = services.Contents.Of(sheet, store, inOrder: false);
                 connection.Outbox.Deferred(new SheetStateMessage(content, store.Index, epoch, connection.Over), content.Bytes);
             }
-            if (_from is not null)
+            if (request.From is not null)
                 services.Broadcaster.TellIndexWhenIdle(connection);
             return missed is not null;
         }

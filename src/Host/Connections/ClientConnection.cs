@@ -249,25 +249,19 @@ internal sealed class ClientConnection
         }
         ForgetMessage();
         var answered = WritesDoneAsync().AsTask();
-        // Reading goes on, so that pings are answered and the end of the connection is noticed.
-        while (!answered.IsCompleted && _reader.HasRoomAside)
-        {
-            var ahead = _reader.ReceiveAheadAsync();
-            await Task.WhenAny(answered, ahead);
-            if (!ahead.IsCompleted)
-                break;
-            if (await ahead == Received.Message)
-            {
-                await Task.WhenAny(answered, _reader.OfferAsideAsync());
-                continue;
-            }
-            // Whoever leaves gives up its place in the queue, and what it asked for behind it.
+        // Whoever leaves gives up its place in the queue, and what it asked for behind it.
+        if (await EndsBeforeAsync(answered))
             LockWait.End();
-            break;
-        }
         await answered;
         if (LockWait.IsGivenUp)
             _reader.DropAside();
+    }
+
+    /// <summary>Reads on while a request waits for long; that is not valid any more. False: the connection ends, and nothing was asked behind it.</summary>
+    internal async Task<bool> StaysForAsync(Task awaited)
+    {
+        ForgetMessage();
+        return !await EndsBeforeAsync(awaited) || _reader.HasAside;
     }
 
     /// <summary>Queues a read; it is carried out with others as soon as nothing more is at hand.</summary>
@@ -315,6 +309,22 @@ internal sealed class ClientConnection
         _keepAlive.Count();
         _spareReplies.Trim();
         _spareGets.Trim();
+    }
+
+    /// <summary>Puts aside what comes meanwhile, as long as there is room: so pings are answered and the end of the connection is noticed.</summary>
+    private async ValueTask<bool> EndsBeforeAsync(Task awaited)
+    {
+        while (!awaited.IsCompleted && _reader.HasRoomAside)
+        {
+            var ahead = _reader.ReceiveAheadAsync();
+            await Task.WhenAny(awaited, ahead);
+            if (!ahead.IsCompleted)
+                break;
+            if (await ahead != Received.Message)
+                return true;
+            await Task.WhenAny(awaited, _reader.OfferAsideAsync());
+        }
+        return false;
     }
 
     private async ValueTask WriteBehindReadsAsync<TCommand>(TCommand command, RequestAction action, ReadOnlyMemory<byte> key)

@@ -62,6 +62,8 @@ internal sealed class MessageReader(FrameReader frames, MessageLimit asideLimit,
     /// <summary>The code of the client's close frame.</summary>
     internal ushort GoodbyeCode => frames.GoodbyeCode;
 
+    internal bool HasAside => _aside.Count > 0;
+
     /// <summary>Whether one more message may be read ahead.</summary>
     internal bool HasRoomAside => _aside.Count < MaxMessagesAside && _bytesAside < MaxBytesAside;
 

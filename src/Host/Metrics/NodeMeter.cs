@@ -51,6 +51,7 @@ internal sealed class NodeMeter : IDisposable
         Counter("slow_clients", "Clients that were cut off because too much waited for them.", _ => services.Counts.TooSlow);
         Counter("writer_pauses", "How often a writer was slowed because clients of its sheet were far behind.", _ => services.Counts.WriterPauses);
         Counter("bcrypt.runs", "Passwords hashed here.", _ => services.Passwords.Runs);
+        _meter.CreateObservableCounter("advocache.password_wait", () => services.Passwords.Waits.Total.TotalSeconds, "s", "How long right passwords have waited here. Sheets linger so much longer.");
         Counter("event_loop.moves", "How often a thread that serves clients did not run under load, and was sent to another processor.", _ => loops.Moves);
         _meter.CreateObservableCounter("advocache.event_loop.busy", () => loops.Busy.TotalSeconds, "s", "How long the threads that serve clients have worked, on average.");
     }

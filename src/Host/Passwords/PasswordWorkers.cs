@@ -29,10 +29,11 @@ internal sealed class PasswordWorkers : IDisposable
     private readonly Dictionary<string, int> _waitingBySubject = new(StringComparer.Ordinal);
     private long _runs;
 
-    internal PasswordWorkers(int cost, KnownPasswords known)
+    internal PasswordWorkers(int cost, KnownPasswords known, PasswordWaits waits)
     {
         _cost = cost;
         _known = known;
+        Waits = waits;
         for (var i = 0; i < int.Max(1, Environment.ProcessorCount / 2); i++)
             new Thread(Work) { IsBackground = true, Name = "passwords" }.Start();
     }
@@ -42,6 +43,8 @@ internal sealed class PasswordWorkers : IDisposable
 
     /// <summary>Passwords that need no bcrypt any more.</summary>
     internal int Known => _known.Count;
+
+    internal PasswordWaits Waits { get; }
 
     public void Dispose() => _work.Writer.TryComplete();
 
@@ -58,7 +61,14 @@ internal sealed class PasswordWorkers : IDisposable
         var text = Encoding.ASCII.GetString(hash);
         if (_known.Contains(text, password))
             return true;
-        var answer = await AskOnceAsync(text, password, () => Verify(text, password) ? Yes : No);
+        var began = Waits.Began();
+        var answer = await AskOnceAsync(text, password, () =>
+        {
+            if (!Verify(text, password))
+                return No;
+            Waits.Ended(began);
+            return Yes;
+        });
         return answer is null ? null : answer == Yes;
     }
 

@@ -39,6 +39,7 @@ public static class CommandTags
         new Row<SlowWriters>(27, isShort: true),
         new Row<ShrinkSheet>(28),
         new Row<SuspectNode>(29),
+        new Row<ProlongLingering>(30),
     ];
 
     private static readonly Row?[] ByTag = Index();

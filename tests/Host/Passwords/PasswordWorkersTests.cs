@@ -84,7 +84,7 @@ public sealed class PasswordWorkersTests : IDisposable
     public async Task What_another_node_tells_is_used_by_those_who_wait_already()
     {
         const int SlowCost = 12;
-        var (busy, other) = (new PasswordWorkers(SlowCost, new(_gossip, ClusterSecret)), new KnownPasswords(_gossip, ClusterSecret));
+        var (busy, other) = (new PasswordWorkers(SlowCost, new(_gossip, ClusterSecret), Waits()), new KnownPasswords(_gossip, ClusterSecret));
         _nodes.Add(busy);
         var hash = await HashAsync(Node(ClusterSecret, new()), "right");
         var before = Enumerable.Range(0, 4 * Environment.ProcessorCount).Select(i => busy.HashAsync([(byte)i], "slow")).ToArray();
@@ -94,6 +94,20 @@ public sealed class PasswordWorkersTests : IDisposable
         Assert.True(await waiting);
         await Task.WhenAll(before);
         Assert.Equal(before.Length, busy.Runs);
+    }
+
+    [Fact]
+    public async Task Only_a_right_password_that_had_to_queue_counts_as_a_wait()
+    {
+        var (node, unheard) = (Node(ClusterSecret), await HashAsync(Node(ClusterSecret, new()), "right"));
+        var known = await HashAsync(node, "right");
+
+        Assert.True(await node.VerifyAsync("right", known));
+        Assert.False(await node.VerifyAsync("wrong", unheard));
+        Assert.Equal(TimeSpan.Zero, node.Waits.Total);
+
+        Assert.True(await node.VerifyAsync("right", unheard));
+        Assert.True(node.Waits.Total > TimeSpan.Zero);
     }
 
     [Fact]
@@ -110,9 +124,11 @@ public sealed class PasswordWorkersTests : IDisposable
         });
     }
 
+    private static PasswordWaits Waits() => new(TimeSpan.FromSeconds(30), TimeProvider.System, static _ => { });
+
     private PasswordWorkers Node(Secret secret, GossipSet? gossip = null)
     {
-        var node = new PasswordWorkers(LeastCost, new(gossip ?? _gossip, secret));
+        var node = new PasswordWorkers(LeastCost, new(gossip ?? _gossip, secret), Waits());
         _nodes.Add(node);
         return node;
     }

@@ -40,6 +40,7 @@ public sealed class CommandTagTests
         [typeof(SlowWriters)] = 27,
         [typeof(ShrinkSheet)] = 28,
         [typeof(SuspectNode)] = 29,
+        [typeof(ProlongLingering)] = 30,
     };
 
     private static IEnumerable<Type> AllCommands
