@@ -141,9 +141,13 @@ internal sealed class RaftMember(RaftNode raft, DurableLog log, RaftDialer diale
     /// </summary>
     private async Task<RaftAnswer> BringAsync(long term, long after, long to, CancellationToken token)
     {
+        // Who refuses for its later term may always answer behind the majority, unheard: so all refuse in its place (docs/adr/0081).
+        if (raft.LatestTermHeard is var latest && latest > term)
+            return new(RaftOutcome.Refused, latest, Index: 0);
         while (true)
         {
             var answer = await AskAsync(new(RaftRequest.Append, term, after, IndexTerm: 0, Committed: 0), token);
+            raft.HeardTerm(answer.Term);
             if (answer.IsAccepted && answer.Index >= to)
                 return answer;
             if (answer.IsAccepted)

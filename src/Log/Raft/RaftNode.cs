@@ -26,6 +26,7 @@ internal sealed class RaftNode : RaftCluster<RaftMember>
     private Task _configuring = Task.CompletedTask;
     private Task _keepingInTouch = Task.CompletedTask;
     private long _ledTerm;
+    private long _latestTermHeard;
     private Ballot? _ballot;
 
     [SetsRequiredMembers]
@@ -58,6 +59,9 @@ internal sealed class RaftNode : RaftCluster<RaftMember>
     internal long LedTerm => Volatile.Read(ref _ledTerm);
 
     internal long Term => _log.Promises.Term;
+
+    /// <summary>The latest term that a member has answered with. The library learns of it only from the answers that decide a round.</summary>
+    internal long LatestTermHeard => Volatile.Read(ref _latestTermHeard);
 
     internal Replication Replication { get; }
 
@@ -146,6 +150,13 @@ internal sealed class RaftNode : RaftCluster<RaftMember>
 
     /// <summary>Gives the leadership up; false: this node does not lead. The interface's own method would ask the leader of the moment, whoever that is by then.</summary>
     internal new ValueTask<bool> ResignAsync(CancellationToken token) => base.ResignAsync(token);
+
+    /// <summary>Notes the term of a member's answer to this node as the leader.</summary>
+    internal void HeardTerm(long term)
+    {
+        lock (_gate)
+            Volatile.Write(ref _latestTermHeard, Math.Max(_latestTermHeard, term));
+    }
 
     /// <summary>The votes to which the answer of that member belongs.</summary>
     internal Ballot BallotFor(RaftMember member, in RaftMessage message)
