@@ -22,6 +22,9 @@ internal sealed class RaftMember(RaftNode raft, DurableLog log, RaftDialer diale
     private IRaftClusterMember.ReplicationState _state;
     private RaftSession? _session;
 
+    /// <summary>It has been waited for in vain, and no connection to it has come about since.</summary>
+    private volatile bool _isSilent;
+
     event Action<ClusterMemberStatusChangedEventArgs> IClusterMember.MemberStatusChanged
     {
         add { }
@@ -183,7 +186,9 @@ internal sealed class RaftMember(RaftNode raft, DurableLog log, RaftDialer diale
         var session = default(RaftSession);
         try
         {
-            session = await OpenAsync(token).WaitAsync(electionTimeout, token);
+            // Rounds queue up for a member that takes longer than a heartbeat, and when the other misses one, the leader waits for all of them (docs/adr/0081).
+            var dialsFor = _isSilent && message.Kind is RaftRequest.Append ? TimeSpan.Zero : electionTimeout;
+            session = await OpenAsync(token).WaitAsync(dialsFor, token);
             if (!session.HasHangingDisk(Patience))
                 return await HearAsync(session, session.AskAsync(message), token);
             session.StallRounds();
@@ -191,6 +196,8 @@ internal sealed class RaftMember(RaftNode raft, DurableLog log, RaftDialer diale
         }
         catch (Exception failed) when (failed is not OperationCanceledException || !token.IsCancellationRequested)
         {
+            if (failed is TimeoutException)
+                _isSilent = true;
             // After a silence the connection is not to be trusted.
             session?.Dispose();
             throw new MemberUnavailableException(this, failed.Message, failed);
@@ -237,6 +244,7 @@ internal sealed class RaftMember(RaftNode raft, DurableLog log, RaftDialer diale
             }
             session = new(raft, log, this, connection, farAway, time);
             Volatile.Write(ref _session, session);
+            _isSilent = false;
             return session;
         }
     }
