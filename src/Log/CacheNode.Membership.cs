@@ -151,7 +151,7 @@ public sealed partial class CacheNode
         _peers.DropStrangers();
         _ = _raft?.SetVotersAsync(table);
         _submissions.Work.Raise();
-        if (_members.IsAdmitted && _members.Removal is { } removal)
+        if (_members.IsAdmitted && _members.RemovalBy(_members.Table) is { } removal)
             _store.Broken.TrySetResult(removal);
     }
 
@@ -173,13 +173,11 @@ public sealed partial class CacheNode
 
     private void LearnFrom(Standing other)
     {
-        // One that has not replayed its log yet names no cluster, and its table may be another's.
-        if (other.Cluster == ClusterId.None || other.Cluster != _store.ClusterId || other.Table.Version <= _members.Table.Version)
+        if (!other.HasNewerTable(_store.ClusterId, _members.Table.Version))
             return;
-        var self = other.Table.Find(_members.Name);
-        if (self?.Incarnation == _members.Incarnation)
-            Adopt(other.Table);
+        if (_members.RemovalBy(other.Table) is { } removal)
+            _store.Broken.TrySetResult(removal);
         else
-            _store.Broken.TrySetResult(new RemovedException(_members.Name, isReplaced: self is not null));
+            Adopt(other.Table);
     }
 }

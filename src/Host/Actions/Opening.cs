@@ -53,7 +53,7 @@ internal static class Opening
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
-            Refuse(connection, request, ErrorCode.Unavailable, "unavailable: this node stops, use another"u8);
+            connection.Refuse(request.Id, ErrorCode.Unavailable, "unavailable: this node stops, use another"u8);
             connection.EndWith(CloseCodes.GoingAway, Refusals.StoppingReason);
         }
     }
@@ -66,7 +66,7 @@ internal static class Opening
         // Without this, a lagging follower would verify against the password of a sheet that is gone.
         if (!await node.PassReadBarrierAsync())
         {
-            Refuse(connection, request, ErrorCode.Unavailable, Refusals.UnavailableText(node));
+            connection.Refuse(request.Id, ErrorCode.Unavailable, Refusals.UnavailableText(node));
             if (node.IsCutOff)
                 connection.EndWith(CloseCodes.TryAgainLater, Refusals.CutOffReason);
             return;
@@ -119,7 +119,7 @@ internal static class Opening
         await ((Task)verifying).WaitAsync(ReadOnAfter, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!verifying.IsCompleted && !await connection.StaysForAsync(verifying))
         {
-            Refuse(connection, request, ErrorCode.Unavailable, "unavailable: the connection ended before its password was checked"u8);
+            connection.Refuse(request.Id, ErrorCode.Unavailable, "unavailable: the connection ended before its password was checked"u8);
             return false;
         }
         switch (await verifying)
@@ -127,7 +127,7 @@ internal static class Opening
             case true:
                 return true;
             case false:
-                Refuse(connection, request, ErrorCode.InvalidPassword, "invalid password"u8);
+                connection.Refuse(request.Id, ErrorCode.InvalidPassword, "invalid password"u8);
                 connection.EndWith(CloseCodes.PolicyViolation, "invalid password"u8);
                 return false;
             case null:
@@ -144,22 +144,16 @@ internal static class Opening
         return request.Create ? node.TrySubmit(open, session, pending) : node.TrySubmit(new OpenExistingSheet(open.Name, open.PasswordHash), session, pending);
     }
 
-    private static void RefuseMissing(ClientConnection connection, OpenRequest request) => Refuse(connection, request, ErrorCode.NotFound, "sheet not found"u8);
+    private static void RefuseMissing(ClientConnection connection, OpenRequest request) => connection.Refuse(request.Id, ErrorCode.NotFound, "sheet not found"u8);
 
     private static void RefuseTooMany(ClientConnection connection, OpenRequest request)
-        => Refuse(connection, request, ErrorCode.RateLimited, "too many passwords wait to be checked, try again"u8);
+        => connection.Refuse(request.Id, ErrorCode.RateLimited, "too many passwords wait to be checked, try again"u8);
 
     /// <summary>The session may or may not come to be; a new connection starts from a clean slate.</summary>
     private static void RefuseForNow(ClientConnection connection, OpenRequest request, bool maybe)
     {
         connection.Answer(new() { Id = request.Id, Error = Refusals.UnavailableText(connection.Node), Code = ErrorCode.Unavailable, Maybe = maybe });
         connection.EndWith(CloseCodes.TryAgainLater, "unavailable, try again"u8);
-    }
-
-    private static void Refuse(ClientConnection connection, OpenRequest request, ErrorCode code, ReadOnlySpan<byte> error)
-    {
-        connection.Answer(new() { Id = request.Id, Error = error, Code = code });
-        connection.Flush();
     }
 
     /// <summary>Joins the connection to its sheet, and to its broadcasts at the very place in the log where the open stands.</summary>

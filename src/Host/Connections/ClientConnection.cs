@@ -202,9 +202,12 @@ internal sealed class ClientConnection
     }
 
     /// <summary>Refuses a request; earlier writes were answered before.</summary>
-    internal void Refuse(ErrorCode code, ReadOnlySpan<byte> error)
+    internal void Refuse(ErrorCode code, ReadOnlySpan<byte> error) => Refuse(_request.Id.Span, code, error);
+
+    /// <summary>The same for a request that may not be the one read last.</summary>
+    internal void Refuse(ReadOnlySpan<byte> id, ErrorCode code, ReadOnlySpan<byte> error)
     {
-        Answer(new() { Id = _request.Id.Span, Error = error, Code = code });
+        Answer(new() { Id = id, Error = error, Code = code });
         Flush();
     }
 

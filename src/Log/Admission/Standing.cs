@@ -6,6 +6,9 @@ namespace AdvoCache.Log;
 /// <summary>What a node answers when another one asks what it is. <paramref name="Cluster"/> is none if it has heard of none.</summary>
 internal sealed record Standing(StandingKind Kind, bool IsLeader, long Term, long LastEntry, ClusterId Cluster, MemberTable Table)
 {
+    /// <summary>Whether its table is of that cluster and later than that version. One that has not replayed its log yet names no cluster, and its table may be another's.</summary>
+    internal bool HasNewerTable(ClusterId cluster, LogIndex version) => Cluster != ClusterId.None && Cluster == cluster && Table.Version > version;
+
     internal ReadOnlyMemory<byte> Encode()
     {
         var output = new ArrayBufferWriter<byte>();

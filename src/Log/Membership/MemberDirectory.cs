@@ -39,9 +39,6 @@ internal sealed class MemberDirectory
 
     internal ClusterMember? Self => Table.Find(Name);
 
-    /// <summary>Why this node has no part in the cluster any more, by the table that it knows; null: it has.</summary>
-    internal RemovedException? Removal => Self?.Incarnation == Incarnation ? null : new(Name, isReplaced: Self is not null);
-
     /// <exception cref="ForeignDataException">The directory belongs to another node.</exception>
     /// <exception cref="DamagedLogException">The file is damaged, or there is none beside a log or snapshots.</exception>
     internal static MemberDirectory Open(NodeOptions options)
@@ -73,9 +70,13 @@ internal sealed class MemberDirectory
     internal void ThrowIfRemoved()
     {
         // Who has just joined knows the table from before that.
-        if (Table.Version != LogIndex.None && Removal is { } removal)
+        if (Table.Version != LogIndex.None && RemovalBy(Table) is { } removal)
             throw removal;
     }
+
+    /// <summary>Why this node has no part in the cluster any more, by that table; null: it has.</summary>
+    internal RemovedException? RemovalBy(MemberTable table)
+        => table.Find(Name) is var self && self?.Incarnation == Incarnation ? null : new(Name, isReplaced: self is not null);
 
     /// <summary>Takes a newer table. Returns when it is on the medium; false when this one stays.</summary>
     internal bool Adopt(MemberTable table)

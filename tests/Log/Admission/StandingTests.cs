@@ -22,4 +22,12 @@ public sealed class StandingTests
         for (var length = 1; length < Known.Encode().Length; length++)
             Assert.Null(Standing.Decode(Known.Encode()[..length]));
     }
+
+    [Theory]
+    [InlineData(5, 5, 11, true)]
+    [InlineData(5, 5, 12, false)]
+    [InlineData(5, 6, 11, false)]
+    [InlineData(0, 0, 11, false)]
+    public void Its_table_is_newer_only_for_a_node_of_the_same_named_cluster(ulong itsCluster, ulong ownCluster, long ownVersion, bool isNewer)
+        => Assert.Equal(isNewer, (Known with { Cluster = new(itsCluster) }).HasNewerTable(new(ownCluster), new(ownVersion)));
 }
