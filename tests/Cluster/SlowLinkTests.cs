@@ -37,6 +37,27 @@ public sealed class SlowLinkTests(ITestOutputHelper output)
         Assert.True(reply.Succeeded(), reply.ToString());
     }
 
+    [LabFact]
+    public async Task A_follower_that_was_away_is_taken_back_while_the_other_catches_up()
+    {
+        await using var lab = await LabCluster.Start(new() { BadLinks = true });
+        var leader = await lab.Cluster.WaitForLeader();
+        var followers = lab.Nodes.Remove(leader);
+        var (slow, away) = (followers[0], followers[1]);
+        await using var writer = await lab.Open(leader);
+        ((UserSwitch)lab.Fabric).Degrade(lab.HostOf(slow), LargeValueIn4Seconds);
+        await writer.Pipeline(400, _ => new { action = "set", key = "k", value = Value[..100_000] }, (_, reply) => Assert.True(reply.Succeeded(), reply.ToString()));
+        var written = (await leader.Status())!.Applied;
+
+        away.Kill();
+        await writer.Send(new { action = "set", key = "k", value = "unsure" });
+        await away.Restart(Limit);
+
+        await using var client = await lab.Open(away);
+        Assert.True((await client.Set("k", 1)).Succeeded());
+        Assert.InRange((await slow.Status())!.Applied, 0, written - 100);
+    }
+
     private async Task GetsTheState(bool isWiped)
     {
         await using var lab = await LabCluster.Start(new() { BadLinks = true, Variables = NodeSettings.With(("ADVO_SNAPSHOT_LOG_BYTES", "1048576")) });

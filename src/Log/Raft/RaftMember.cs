@@ -1,5 +1,6 @@
 using System.Collections.ObjectModel;
 using System.Net;
+using DotNext.Diagnostics;
 using DotNext.IO;
 using DotNext.Net.Cluster;
 using DotNext.Net.Cluster.Consensus.Raft;
@@ -15,7 +16,7 @@ internal sealed class RaftMember(RaftNode raft, DurableLog log, RaftDialer diale
     /// <summary>So often an answer is looked for within two election timeouts.</summary>
     private const int MaxSilentLooks = 20;
 
-    /// <summary>Stands for the answer of a member whose disk hangs: the library begins no round, for anybody, while one is undecided (docs/adr/0081).</summary>
+    /// <summary>Stands for the answer of a member whose disk hangs, or that is far behind: the library begins no round, for anybody, while one is undecided (docs/adr/0081).</summary>
     private static readonly RaftAnswer NoAnswerYet = new(RaftOutcome.Wait, Term: 0, Index: 0);
 
     private readonly Lock _gate = new();
@@ -147,14 +148,20 @@ internal sealed class RaftMember(RaftNode raft, DurableLog log, RaftDialer diale
         // Who refuses for its later term may always answer behind the majority, unheard: so all refuse in its place (docs/adr/0081).
         if (raft.LatestTermHeard is var latest && latest > term)
             return new(RaftOutcome.Refused, latest, Index: 0);
-        while (true)
+        for (var began = new Timestamp(); ;)
         {
+            if (Session?.IsCatchingUp(term, Patience) is true)
+                return NoAnswerYet;
             var answer = await AskAsync(new(RaftRequest.Append, term, after, IndexTerm: 0, Committed: 0), token);
             raft.HeardTerm(answer.Term);
             if (answer.IsAccepted && answer.Index >= to)
                 return answer;
             if (answer.IsAccepted)
+            {
+                if (began.Elapsed > electionTimeout)
+                    Session?.LetCatchUp(to);
                 continue;
+            }
             // Its log ends earlier, or differs there: one step back (Raft, 5.3).
             after = Math.Min(answer.Index, after - 1);
             if (answer.Outcome is RaftOutcome.NotNow or RaftOutcome.Wait || answer.Term > term || after < log.FirstEntryIndex - 1)

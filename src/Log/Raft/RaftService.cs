@@ -198,7 +198,11 @@ internal sealed class RaftService(RaftNode raft, DurableLog log, string from, Ra
     {
         // Not afterwards: the library notes the moment first, and may then wait for the disk.
         _heardAt = Environment.TickCount64;
-        (var follows, term) = raft.HearAsync(_sender, leaderTerm).GetAwaiter().GetResult();
+        var hearing = raft.HearAsync(_sender, leaderTerm);
+        // After a silence the leader would connect anew, again and again, and each of those threads would wait here.
+        while (!hearing.IsCompleted && Task.WaitAny([hearing], SayWaitEveryMs) < 0)
+            Answer(new(RaftOutcome.Wait, Term: 0, log.LastEntryIndex + 1));
+        (var follows, term) = hearing.GetAwaiter().GetResult();
         _leaderTerm = follows ? leaderTerm : RaftMessage.NoTerm;
         if (follows)
             raft.LeaderIsNear = connection.RoundTrip < RaftConnection.FarAway;

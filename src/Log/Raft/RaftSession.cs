@@ -37,6 +37,7 @@ internal sealed class RaftSession : IDisposable
     private long _followedTerm = RaftMessage.NoTerm;
     private long _next;
     private long _matched;
+    private long _catchesUpTo;
     private long _told;
     private long _toldAt;
 
@@ -110,6 +111,20 @@ internal sealed class RaftSession : IDisposable
     internal bool HasHangingDisk(TimeSpan patience)
         => IsOpen && Volatile.Read(ref _syncsSince) is > 0 and var since
             && HeardAt - since >= patience.TotalMilliseconds && Environment.TickCount64 - HeardAt < patience.TotalMilliseconds;
+
+    /// <summary>The member needs long to get that entry: see <see cref="IsCatchingUp"/>.</summary>
+    internal void LetCatchUp(long index)
+    {
+        lock (_gate)
+            _catchesUpTo = index;
+    }
+
+    /// <summary>Whether it has yet to get that far, and has said something lately. Entries are on their way to it then, which serve as heartbeats.</summary>
+    internal bool IsCatchingUp(long term, TimeSpan patience)
+    {
+        lock (_gate)
+            return _followedTerm == term && _matched < _catchesUpTo && _inFlight > 0 && Environment.TickCount64 - HeardAt < patience.TotalMilliseconds;
+    }
 
     /// <summary>The last entry that the member has on its medium, if it follows in that term; otherwise -1.</summary>
     internal long Matched(long term)

@@ -136,6 +136,35 @@ public sealed class RaftServiceTests : IAsyncLifetime
         await Silence();
     }
 
+    /// <summary>As when a term goes to a disk that hangs. After a silence the leader connects anew, and each connection would leave a thread behind.</summary>
+    [Fact]
+    public async Task While_the_library_is_held_up_the_leader_is_told_to_wait_as_for_a_disk()
+    {
+        const long Term = 1_000;
+        var (holds, goOn) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), new TaskCompletionSource());
+        _node.Raft.LeaderChanged = () =>
+        {
+            holds.TrySetResult();
+            goOn.Task.Wait();
+        };
+        var holding = Task.Run(() => _node.Raft.HearAsync(RaftNode.IdOf("n3"), Term - 1));
+        try
+        {
+            await holds.Task.WaitAsync(Eventually.DefaultTimeout);
+
+            _leader.Send(Append(Term, after: 0, afterTerm: 0));
+
+            var said = await Task.Run(() => _leader.TryRead(out var frame) ? RaftAnswer.Read(frame.Span) : default).WaitAsync(Eventually.DefaultTimeout);
+            Assert.Equal((RaftOutcome.Wait, 1), (said.Outcome, said.Index));
+        }
+        finally
+        {
+            goOn.SetResult();
+            await holding;
+        }
+        Assert.Equal((RaftOutcome.Accepted, 1), Hear());
+    }
+
     /// <summary>Else neither of the two would ever stand: one for its term, the other for its log.</summary>
     [Theory]
     [InlineData(2, true)]
