@@ -268,7 +268,7 @@ internal sealed class RaftNode : RaftCluster<RaftMember>
             UpperValue = (int)slot.Latest.TotalMilliseconds,
         };
 
-        /// <summary>Rounds that may wait for a slow member before it counts as one that does not answer. It is through them before one that the other has missed is decided.</summary>
+        /// <summary>Rounds that may wait for a slow member before it counts as one that does not answer. A round that the other member misses waits behind them.</summary>
         public int MaxReplicationLag => 16;
 
         public bool Standby => false;
