@@ -70,6 +70,9 @@ internal sealed class RaftNode : RaftCluster<RaftMember>
 
     internal Succession Succession { get; }
 
+    /// <summary>Never this node while it stands aside: the library goes on naming one that was elected in the moment before.</summary>
+    internal new RaftMember? Leader => base.Leader is { } leader && (leader.IsRemote || !Standby) ? leader : null;
+
     internal bool Leads => Leader is { IsRemote: false };
 
     /// <summary>It leads, and others are there.</summary>

@@ -13,4 +13,21 @@ public sealed class RaftNodeTests
 
         Assert.Equal("n2", Assert.Single(node.Raft.Others).Name);
     }
+
+    /// <summary>So it is when a node that stops had no leadership to give up, and is elected before it stands aside.</summary>
+    [Fact]
+    public async Task A_leader_that_stands_aside_without_resigning_knows_no_leader_and_is_not_deserted()
+    {
+        await using var node = await OneOfThree.OpenAsync();
+        var all = node.Members.Table;
+        await node.Raft.SetVotersAsync(all.Without("n2").Without("n3") with { Version = new(1) });
+        await node.Raft.StartAsync();
+        Assert.True(node.Raft.Leads);
+
+        Assert.True(await node.Raft.EnableStandbyModeAsync());
+        await node.Raft.SetVotersAsync(all with { Version = new(2) });
+
+        Assert.False(node.Raft.IsDeserted);
+        Assert.Null(node.Raft.Leader);
+    }
 }
