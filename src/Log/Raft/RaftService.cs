@@ -156,10 +156,13 @@ internal sealed class RaftService(RaftNode raft, DurableLog log, string from, Ra
 
     private void WaitFor(Task work, long entry)
     {
-        while (!work.IsCompleted && Task.WaitAny([work], SayWaitEveryMs) < 0)
+        while (GoesOn(work))
             SayWait(syncing: entry);
         work.GetAwaiter().GetResult();
     }
+
+    /// <summary>Waits for it until it is time to say something.</summary>
+    private static bool GoesOn(Task work) => !work.IsCompleted && Task.WaitAny([work], SayWaitEveryMs) < 0;
 
     private RaftAnswer Missed(RaftOutcome outcome) => new(outcome, log.Promises.Term, log.LastEntryIndex);
 
@@ -200,7 +203,7 @@ internal sealed class RaftService(RaftNode raft, DurableLog log, string from, Ra
         _heardAt = Environment.TickCount64;
         var hearing = raft.HearAsync(_sender, leaderTerm);
         // After a silence the leader would connect anew, again and again, and each of those threads would wait here.
-        while (!hearing.IsCompleted && Task.WaitAny([hearing], SayWaitEveryMs) < 0)
+        while (GoesOn(hearing))
             Answer(new(RaftOutcome.Wait, Term: 0, log.LastEntryIndex + 1));
         (var follows, term) = hearing.GetAwaiter().GetResult();
         _leaderTerm = follows ? leaderTerm : RaftMessage.NoTerm;

@@ -109,8 +109,7 @@ internal sealed class RaftSession : IDisposable
 
     /// <summary>Whether the member has been saying for so long that it waits for its medium, and has not been silent for as long since.</summary>
     internal bool HasHangingDisk(TimeSpan patience)
-        => IsOpen && Volatile.Read(ref _syncsSince) is > 0 and var since
-            && HeardAt - since >= patience.TotalMilliseconds && Environment.TickCount64 - HeardAt < patience.TotalMilliseconds;
+        => IsOpen && Volatile.Read(ref _syncsSince) is > 0 and var since && HeardAt - since >= patience.TotalMilliseconds && WasHeardWithin(patience);
 
     /// <summary>The member needs long to get that entry: see <see cref="IsCatchingUp"/>.</summary>
     internal void LetCatchUp(long index)
@@ -123,8 +122,10 @@ internal sealed class RaftSession : IDisposable
     internal bool IsCatchingUp(long term, TimeSpan patience)
     {
         lock (_gate)
-            return _followedTerm == term && _matched < _catchesUpTo && _inFlight > 0 && Environment.TickCount64 - HeardAt < patience.TotalMilliseconds;
+            return _followedTerm == term && _matched < _catchesUpTo && _inFlight > 0 && WasHeardWithin(patience);
     }
+
+    private bool WasHeardWithin(TimeSpan patience) => Environment.TickCount64 - HeardAt < patience.TotalMilliseconds;
 
     /// <summary>The last entry that the member has on its medium, if it follows in that term; otherwise -1.</summary>
     internal long Matched(long term)
