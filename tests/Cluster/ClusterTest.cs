@@ -52,7 +52,7 @@ public abstract class ClusterTest(ITestOutputHelper output) : IAsyncLifetime
     protected static async Task BeginStop(NodeProcess node)
     {
         node.Terminate();
-        await Eventually.Until("it has begun", () => node.Output.Contains("INFO  stopping", StringComparison.Ordinal), seen: () => node.Output);
+        await node.WaitForOutput("INFO  stopping");
     }
 
     /// <summary>For the notes of a run: shown with the test, and kept in measurements.txt beside the test assembly.</summary>

@@ -35,7 +35,7 @@ public sealed class DamagedSnapshotTests
         await cluster.WaitUntilCaughtUp(follower);
         await using var reader = await TestClient.Open(follower, "sheet", Password);
         Assert.Equal(7, (await reader.Get("last")).Number("value"));
-        Assert.Contains("takes another from its memory", leader.Output, StringComparison.Ordinal);
+        await leader.WaitForOutput("takes another from its memory");
 
         leader.Kill();
         await leader.Restart();

@@ -104,7 +104,7 @@ public sealed class IsolationTests(ITestOutputHelper output) : ClusterTest(outpu
         AssertSentAway(await reading.Receive(Soon));
         AssertSentAway(await listening.Receive(Soon));
         Assert.True(await alone.Status() is { CutOff: true, Ready: false });
-        Assert.Contains("CUT OFF", alone.Output, StringComparison.Ordinal);
+        await alone.WaitForOutput("CUT OFF");
         await using (var late = await RawWebSocket.Connect(alone))
         {
             await late.SendText($$"""{"action":"open","sheet":"{{Sheet}}","password":"{{Password}}","id":4}""");

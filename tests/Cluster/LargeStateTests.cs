@@ -30,7 +30,7 @@ public sealed class LargeStateTests(ITestOutputHelper output)
         await writer.Set("while it catches up", 1);
         await cluster.WaitUntilCaughtUp(follower);
         output.WriteLine(follower.Output);
-        Assert.Contains("Installed the leader's snapshot", follower.Output, StringComparison.Ordinal);
+        await follower.WaitForOutput("Installed the leader's snapshot");
         await cluster.WaitForEqualDigests();
         await using var reader = await TestClient.Open(follower, _sheet, Password);
         Assert.Equal(new string('b', ValueBytes), (await reader.Ask(new { action = "get", key = "k0" }, Limit)).Text("value"));

@@ -47,7 +47,7 @@ public sealed class OperatorInputTests : IDisposable
         await using (var alone = await NodeProcess.StartReady(Settings()))
             await alone.Stop();
         await using var node = await NodeProcess.StartReady(Settings() with { Members = Members });
-        Assert.Contains("The settings name other members than the cluster has", node.Output, StringComparison.Ordinal);
+        await node.WaitForOutput("The settings name other members than the cluster has");
     }
 
     [Fact]

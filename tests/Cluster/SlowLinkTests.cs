@@ -74,7 +74,7 @@ public sealed class SlowLinkTests(ITestOutputHelper output)
 
         await lab.Cluster.WaitUntilCaughtUp(other, Limit);
         output.WriteLine(lab.Cluster.Output);
-        Assert.Contains("Installed the leader's snapshot", other.Output, StringComparison.Ordinal);
+        await other.WaitForOutput("Installed the leader's snapshot");
     }
 
     private static void Degrade(LabCluster lab, LinkQuality quality) => ((UserSwitch)lab.Fabric).Degrade(quality);

@@ -116,8 +116,7 @@ public sealed class SuccessionTests(ITestOutputHelper output) : ClusterTest(outp
     private static Task HasTakenSets(NodeProcess node, int count) =>
         Eventually.Until("it is taken", async () => (await node.Metrics()).GetValueOrDefault("advocache_requests_total{action=\"set\"}") == count);
 
-    private static Task HandsOver(NodeProcess leader) =>
-        Eventually.Until("it hands over", () => leader.Output.Contains("gives the leadership", StringComparison.Ordinal), seen: () => leader.Output);
+    private static Task HandsOver(NodeProcess leader) => leader.WaitForOutput("gives the leadership");
 
     private static Func<NodeProcess, Task> Sync(Action<NodeProcess> end) => leader =>
     {

@@ -124,6 +124,10 @@ public sealed partial class NodeProcess : IAsyncDisposable
             timeout ?? ReadyTimeout,
             () => Output);
 
+    /// <summary>A line may arrive later than what it tells of can be seen through a socket.</summary>
+    public Task WaitForOutput(string text, TimeSpan? timeout = null) =>
+        Eventually.Until($"{Name} prints \"{text}\"", () => _output.LastWith(text) is not null, timeout, () => Output);
+
     /// <summary>Null while nobody answers; throws when the process has ended, for then nobody ever will.</summary>
     public async Task<NodeStatus?> Status(bool digest = false)
     {

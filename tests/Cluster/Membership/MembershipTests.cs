@@ -297,11 +297,7 @@ public sealed class MembershipTests(ITestOutputHelper output) : IAsyncLifetime
         Start(n2, n1, n2, n3);
         var third = Start(n3, n1 with { RaftPort = FreePorts.Take() }, n2, n3);
 
-        await Eventually.Until(
-            "the third says that the port is wrong",
-            () => third.WholeOutput.Contains("n1 is connected to this node, but nobody listens at its Raft port", StringComparison.Ordinal),
-            NodeProcess.ReadyTimeout,
-            () => third.Output);
+        await third.WaitForOutput("n1 is connected to this node, but nobody listens at its Raft port", NodeProcess.ReadyTimeout);
     }
 
     /// <summary>The addresses of the table count, so nobody reaches the leader. The operator has to be told.</summary>
@@ -320,7 +316,7 @@ public sealed class MembershipTests(ITestOutputHelper output) : IAsyncLifetime
             () => nodes.Count(static node => node.WholeOutput.Contains("Cannot open a link to", StringComparison.Ordinal)) == 2,
             NodeProcess.ReadyTimeout,
             () => string.Concat(nodes.Select(static node => node.Output)));
-        Assert.All(nodes, static node => Assert.Contains("The settings name other members", node.WholeOutput, StringComparison.Ordinal));
+        await Task.WhenAll(nodes.Select(static node => node.WaitForOutput("The settings name other members")));
     }
 
     /// <summary>As from a backup, on other machines.</summary>
