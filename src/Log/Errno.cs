@@ -12,6 +12,12 @@ internal static class Errno
     /// <summary>EINVAL.</summary>
     internal const int Invalid = 22;
 
+    /// <summary>ENOSPC.</summary>
+    internal const int NoSpace = 28;
+
     /// <summary>EOPNOTSUPP.</summary>
     internal const int NotSupported = 95;
+
+    /// <summary>EDQUOT.</summary>
+    internal const int QuotaExceeded = 122;
 }

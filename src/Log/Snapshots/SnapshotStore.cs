@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using AdvoCache.Core;
 using Microsoft.Extensions.Logging;
@@ -38,6 +39,7 @@ internal sealed class SnapshotStore
     private volatile SnapshotFile? _heldBack;
     private Task _writing = Task.CompletedTask;
     private Task<LoadedSnapshot>? _receiving;
+    private long? _lackedRoomAt;
     private string? _newestDamaged;
     private long _bytesSince;
     private long _entriesSince;
@@ -62,6 +64,9 @@ internal sealed class SnapshotStore
 
     /// <summary>How long the log waits for a snapshot on its way: shorter than an election timeout, in which Raft wants an answer.</summary>
     internal TimeSpan InstallWait { get; init; } = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>How long none is fetched after one that did not fit: the leader offers it with every heartbeat, and reads all of it for each try.</summary>
+    internal TimeSpan NoRoomPause { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
     /// The part of the usual distance, up to 1, after which the first snapshot is taken. All nodes apply the same, so with a part of its own each goes on to take
@@ -162,6 +167,8 @@ internal sealed class SnapshotStore
     internal async Task<LoadedSnapshot> InstallAsync(long entry, Func<Stream, CancellationToken, Task> receive, CancellationToken stopping, CancellationToken token)
     {
         await _writing;
+        if (_lackedRoomAt is { } failedAt && Stopwatch.GetElapsedTime(failedAt) < NoRoomPause)
+            throw new SnapshotAwaitedException();
         var receiving = _receiving ?? ReceiveAsync(receive, stopping);
         LoadedSnapshot loaded;
         try
@@ -172,9 +179,11 @@ internal sealed class SnapshotStore
         {
             throw new SnapshotAwaitedException();
         }
-        catch when (receiving.IsCompleted)
+        catch (Exception failed) when (receiving.IsCompleted)
         {
             _receiving = null;
+            if (failed is IOException { HResult: Errno.NoSpace or Errno.QuotaExceeded })
+                _lackedRoomAt = Stopwatch.GetTimestamp();
             throw;
         }
         _receiving = null;

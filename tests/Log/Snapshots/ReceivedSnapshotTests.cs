@@ -79,6 +79,27 @@ public sealed class ReceivedSnapshotTests : IDisposable
         Assert.Equal(10, (await Install(snapshots, 10, bytes)).Entry);
     }
 
+    [LinuxFact]
+    public async Task After_one_that_did_not_fit_none_is_fetched_for_a_while()
+    {
+        var (bytes, _) = await Taken(10);
+        var snapshots = Open();
+        await FindsNoRoom(snapshots);
+
+        await Assert.ThrowsAsync<SnapshotAwaitedException>(() => Install(snapshots, 10, bytes));
+        Assert.Equal(0, _fetches);
+    }
+
+    [LinuxFact]
+    public async Task One_that_did_not_fit_is_fetched_again_after_the_pause()
+    {
+        var (bytes, _) = await Taken(10);
+        var snapshots = Open(noRoomPause: TimeSpan.Zero);
+        await FindsNoRoom(snapshots);
+
+        Assert.Equal(10, (await Install(snapshots, 10, bytes)).Entry);
+    }
+
     [Fact]
     public async Task Another_than_the_one_offered_is_not_installed()
     {
@@ -149,5 +170,9 @@ public sealed class ReceivedSnapshotTests : IDisposable
     private Task<LoadedSnapshot> Install(SnapshotStore snapshots, long entry, byte[] bytes)
         => snapshots.InstallAsync(entry, Send(bytes), CancellationToken.None, CancellationToken.None);
 
-    private SnapshotStore Open(int waitMs = 30_000) => new(_own.Path, new(long.MaxValue), Quiet.Logger) { InstallWait = TimeSpan.FromMilliseconds(waitMs) };
+    private static Task<IOException> FindsNoRoom(SnapshotStore snapshots) => Assert.ThrowsAsync<IOException>(
+        () => snapshots.InstallAsync(10, static (_, token) => File.AppendAllTextAsync("/dev/full", "more", token), CancellationToken.None, CancellationToken.None));
+
+    private SnapshotStore Open(int waitMs = 30_000, TimeSpan? noRoomPause = null)
+        => new(_own.Path, new(long.MaxValue), Quiet.Logger) { InstallWait = TimeSpan.FromMilliseconds(waitMs), NoRoomPause = noRoomPause ?? TimeSpan.MaxValue };
 }
