@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using AdvoCache.Tests.Support;
 using Xunit.Abstractions;
 
@@ -6,6 +7,8 @@ namespace AdvoCache.Tests.Cluster;
 /// <summary>The leader tells an operator how its followers are.</summary>
 public sealed class FollowerMetricsTests(ITestOutputHelper output) : ClusterTest(output)
 {
+    protected override ImmutableDictionary<string, string> Variables => NodeSettings.With(NodeSettings.SlowElections);
+
     [Fact]
     public async Task A_follower_that_is_gone_is_told_by_the_leader_until_it_is_back()
     {

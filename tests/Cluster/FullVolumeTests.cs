@@ -22,7 +22,7 @@ public sealed class FullVolumeTests(ITestOutputHelper output) : IAsyncLifetime
     public async Task InitializeAsync()
     {
         if (CanMount())
-            _cluster = await TestCluster.Start(3, prepareDirectory: Mount);
+            _cluster = await TestCluster.Start(3, NodeSettings.With(NodeSettings.SlowElections), Mount);
     }
 
     public async Task DisposeAsync()

@@ -11,9 +11,6 @@ public sealed class HangingDiskTests(ITestOutputHelper output)
     private const string Password = "correct horse";
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
-    /// <summary>On a busy machine the followers would else lose their leader by chance.</summary>
-    private static readonly (string, string) SlowElections = ("ADVO_ELECTION_TIMEOUT_MS", "1000");
-
     private readonly Dictionary<string, HangingDisk> _disks = new(StringComparer.Ordinal);
 
     [LabFact]
@@ -143,7 +140,7 @@ public sealed class HangingDiskTests(ITestOutputHelper output)
             output.WriteLine("Skipped: there are no loop devices here, on which the test lays its disks.");
             return;
         }
-        await using var cluster = await TestCluster.Start(3, NodeSettings.With([SlowElections, .. variables]), directory => _disks.Add(directory, new(directory)));
+        await using var cluster = await TestCluster.Start(3, NodeSettings.With([NodeSettings.SlowElections, .. variables]), directory => _disks.Add(directory, new(directory)));
         try
         {
             await play(cluster);

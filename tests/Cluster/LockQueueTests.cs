@@ -115,15 +115,18 @@ public sealed class LockQueueTests(ITestOutputHelper output) : ClusterTest(outpu
         await using var frozen = await RawWebSocket.Open(follower, Sheet, Password);
         await frozen.QueueForLock(follower, Wait);
         var queue = await Queue(other);
+        Assert.Equal(2, await Waiting());
 
         follower.Pause();
-        await Eventually.Until("the node is given up", () => Cluster.Output.Contains($"Node {follower.Name} is silent", StringComparison.Ordinal), FailoverTimeout);
+        await Eventually.Until("the node is given up", async () => await Waiting() == 1, FailoverTimeout, () => Cluster.Output);
         var unlocked = (await holder.Unlock("l")).Number("index");
         await ServeInOrder(queue, unlocked);
         follower.Resume();
 
         Assert.Equal(1012, (await frozen.Receive(FailoverTimeout)).CloseCode);
         await Cluster.WaitForEqualDigests();
+
+        async Task<long?> Waiting() => (await holder.Ask(new { action = "locks" })).GetProperty("value")[0].Number("waiting");
     }
 
     private async Task<(NodeProcess Leader, NodeProcess[] Others)> LeaderAndOthers()

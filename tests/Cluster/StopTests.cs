@@ -134,6 +134,7 @@ public sealed class StopTests(ITestOutputHelper output) : ClusterTest(output)
     [Fact]
     public async Task A_node_that_stops_sends_new_clients_away_and_ends_in_time_also_when_nobody_can_take_over()
     {
+        await StartOver(NodeSettings.With(NodeSettings.SlowElections));
         var stopping = await Cluster.WaitForLeader();
         var others = Cluster.Nodes.Where(node => node != stopping).ToArray();
         await using var early = await RawWebSocket.Connect(stopping);

@@ -6,6 +6,9 @@ namespace AdvoCache.Tests.Support;
 /// <summary>What a node process is started with. Without members it is a single node.</summary>
 public sealed record NodeSettings
 {
+    /// <summary>For a test that needs one leader throughout: on a busy machine the followers would else lose it by chance.</summary>
+    public static readonly (string, string) SlowElections = ("ADVO_ELECTION_TIMEOUT_MS", "1000");
+
     public required string DataDirectory { get; init; }
 
     /// <summary>ADVO_NODE; told to the process only together with members.</summary>

@@ -132,7 +132,7 @@ public sealed class LockTests(NodeFixture fixture) : CommandTest(fixture.Node)
     [Fact]
     public async Task Who_was_frozen_while_somebody_else_had_the_lock_has_not_succeeded()
     {
-        await using var frozen = Start("lock", "job", "--ttl", "1s", "--", "sh", "-c", UntilInputEnds);
+        await using var frozen = Start("lock", "job", "--ttl", "1s", "--", "sh", "-c", "trap '' TERM; " + UntilInputEnds);
         await frozen.UntilOutput("began");
         await frozen.SendAsync("STOP");
         Assert.Equal("mine", await Do("lock", "job", "--wait", "30s", "--", "echo", "mine"));

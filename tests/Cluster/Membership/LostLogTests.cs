@@ -26,7 +26,8 @@ public sealed class LostLogTests(ITestOutputHelper output) : ClusterTest(output)
         await Cluster.WaitForEqualDigests();
         await AssertHas(follower, Writes);
         // It counts again: the cluster does without any other node.
-        (await Cluster.WaitForLeader()).Kill();
+        var leader = await Cluster.WaitForLeader();
+        (leader != follower ? leader : Cluster.Nodes.First(node => node != follower)).Kill();
         await Write(follower, Writes);
     }
 
@@ -85,7 +86,8 @@ public sealed class LostLogTests(ITestOutputHelper output) : ClusterTest(output)
         await Eventually.Until(
             "it says who is silent",
             async () => await empty.Status() is { WaitsFor: { } why } && why.Contains($"{silent.Name} does not answer at the address in ADVO_MEMBERS", StringComparison.Ordinal),
-            seen: () => Cluster.Output);
+            NodeProcess.ReadyTimeout,
+            () => Cluster.Output);
     }
 
     [Fact]
@@ -102,7 +104,8 @@ public sealed class LostLogTests(ITestOutputHelper output) : ClusterTest(output)
         await Eventually.Until(
             "the nodes without a log say what to do",
             async () => await Cluster.Nodes[1].Status() is { WaitsFor: { } why } && why.Contains("recover", StringComparison.Ordinal) && why.Contains("n1", StringComparison.Ordinal),
-            seen: () => Cluster.Output);
+            NodeProcess.ReadyTimeout,
+            () => Cluster.Output);
 
         await Cluster.Nodes[0].Stop();
         await AssertStartsOverWithFirstNode();

@@ -154,13 +154,15 @@ public sealed class MembershipTests(ITestOutputHelper output) : IAsyncLifetime
         var other = nodes.Single(node => node.IsRunning && node != last);
         await AssertEqual(last, other);
         var applied = (await other.Status())!.Applied;
+        var tables = Tables();
         // It hangs at opening this, before the new table is on its medium.
         var part = Path.Combine(last.DataDirectory, "members.part");
         using (var making = Process.Start("mkfifo", [part]))
             await making.WaitForExitAsync();
 
         var removing = Ask(HttpMethod.Delete, other.Name);
-        await Eventually.Until("the other has applied its removal", async () => (await other.Status())?.Applied != applied);
+        // The end of its sessions comes first.
+        await Eventually.Until("the other has applied its removal", async () => Tables() > tables && (await other.Status())?.Applied >= applied + 2);
         last.Kill();
         await Assert.ThrowsAsync<HttpRequestException>(() => removing);
         File.Delete(part);
@@ -169,6 +171,8 @@ public sealed class MembershipTests(ITestOutputHelper output) : IAsyncLifetime
         await AssertStops(other, "was removed from the cluster");
         await last.WaitUntilReady();
         await Write(last);
+
+        int Tables() => StoppedLog.Count(other.DataDirectory, last.WebSocketAddress.ToString());
     }
 
     /// <summary>It would refuse the newcomer its vote, and not ask for that one's.</summary>

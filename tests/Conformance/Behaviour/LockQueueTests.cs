@@ -95,13 +95,13 @@ public sealed class LockQueueTests(ThreeNodes three)
     [Fact]
     public async Task A_wait_outlasts_the_request_timeout_and_may_be_of_any_length()
     {
-        await using var brief = await TestCluster.Start(1, NodeSettings.With(("ADVO_REQUEST_TIMEOUT_MS", "200")));
+        await using var brief = await TestCluster.Start(1, NodeSettings.With(("ADVO_REQUEST_TIMEOUT_MS", "2000")));
         var node = brief.Nodes[0];
         await using var holder = await TestClient.Open(node, _sheet, Fresh.Password);
         await holder.Lock("k");
         await using var waiter = await RawWebSocket.Open(node, _sheet, Fresh.Password);
         await waiter.QueueForLock(node, $$"""{"action":"lock","key":"k","wait_ms":{{long.MaxValue}}}""");
-        await Task.Delay(TimeSpan.FromMilliseconds(600));
+        await Task.Delay(TimeSpan.FromMilliseconds(2500));
         Assert.False(waiter.TryReceive(out var heard), heard?.ToString());
         await holder.Unlock("k");
         Assert.True((await waiter.Receive()).Json().Succeeded());

@@ -95,7 +95,9 @@ public sealed class LockTests(ThreeNodes three)
         Assert.Equal(second, (await holder.Ask(new { action = "lock", key = "b", lock_ttl = 60, if_token = second })).Number("token"));
         await waiter.Send(new { action = "lock", key = "a \"job\"", wait_ms = 60_000 });
         var listed = default(JsonElement);
-        await Eventually.Until("one waits", async () => (listed = await other.Ask(new { action = "locks", id = 1 })).GetProperty("value")[0].Number("waiting") == 1);
+        await Eventually.Until(
+            "one waits",
+            async () => (listed = await other.Ask(new { action = "locks", id = 1 })).GetProperty("value").EnumerateArray().Take(1).Any(static held => held.Number("waiting") == 1));
         Assert.Equal((2, 1), (listed.Number("count"), listed.Number("id")));
         var first = listed.GetProperty("value")[0];
         Assert.Equal(("a \"job\"", token, three.Nodes[0].Name), (first.Text("key"), first.Number("token"), first.Text("node")));

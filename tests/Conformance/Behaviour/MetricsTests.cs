@@ -9,7 +9,7 @@ public sealed class MetricsTests(TunedNode tuned)
     [Fact]
     public async Task Requests_and_what_became_of_them_are_counted_also_when_their_sheet_is_gone()
     {
-        var before = await WhenUnused();
+        var before = await tuned.WhenUnused();
         await using (var client = await TestClient.Open(tuned.Node, Fresh.Sheet(), Fresh.Password))
         {
             for (var i = 0; i <= TunedNode.Capacity; i++)
@@ -19,7 +19,7 @@ public sealed class MetricsTests(TunedNode tuned)
             await client.Ask(new { action = "fly" });
         }
 
-        var after = await WhenUnused();
+        var after = await tuned.WhenUnused();
 
         Assert.Equal(TunedNode.Capacity + 1, Grown("advocache_requests_total{action=\"set\"}"));
         Assert.Equal(2, Grown("advocache_requests_total{action=\"get\"}"));
@@ -41,7 +41,7 @@ public sealed class MetricsTests(TunedNode tuned)
     public async Task A_batch_counts_once_and_each_of_its_requests_too()
     {
         const string Get = """{"action":"get","key":"k"}""";
-        var before = await WhenUnused();
+        var before = await tuned.WhenUnused();
         await using (var client = await TestClient.Connect(tuned.Node))
         {
             await client.Ask(new { action = "open", sheet = Fresh.Sheet(), password = Fresh.Password, subscribe = false, batches = true });
@@ -51,7 +51,7 @@ public sealed class MetricsTests(TunedNode tuned)
                 await client.Reply();
         }
 
-        var after = await WhenUnused();
+        var after = await tuned.WhenUnused();
 
         Assert.Equal(1, Grown("advocache_batches_total"));
         Assert.Equal(4, Grown("advocache_requests_total{action=\"get\"}"));
@@ -62,7 +62,7 @@ public sealed class MetricsTests(TunedNode tuned)
     [Fact]
     public async Task Keys_and_their_bytes_are_told()
     {
-        await WhenUnused();
+        await tuned.WhenUnused();
         await using var client = await TestClient.Open(tuned.Node, Fresh.Sheet(), Fresh.Password);
         await client.Set("ab", "cde");
 
@@ -78,13 +78,5 @@ public sealed class MetricsTests(TunedNode tuned)
 
         foreach (var name in (await tuned.Node.Metrics()).Keys.Where(static name => name.StartsWith("advocache_", StringComparison.Ordinal)))
             Assert.Contains($"`{name.Split('{')[0].Replace("_bucket", "", StringComparison.Ordinal).Replace("_sum", "", StringComparison.Ordinal).Replace("_count", "", StringComparison.Ordinal)}`", explained, StringComparison.Ordinal);
-    }
-
-    /// <summary>What is told when the sheets of all tests so far are gone.</summary>
-    private async Task<Dictionary<string, double>> WhenUnused()
-    {
-        var told = await tuned.Node.Metrics();
-        await Eventually.Until("no sheet is left", async () => (told = await tuned.Node.Metrics())["advocache_sheets"] == 0);
-        return told;
     }
 }

@@ -100,6 +100,7 @@ public sealed class ReplicaTests(TunedNode tuned)
     [Fact]
     public async Task It_hears_the_heart_beat()
     {
+        await tuned.WhenUnused();
         await using var replica = await Register();
         await replica.Broadcast();
         Assert.Equal("heartbeat", (await replica.Broadcast(HeartbeatTimeout)).Text("type"));

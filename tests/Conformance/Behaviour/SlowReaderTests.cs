@@ -70,7 +70,7 @@ public sealed class SlowReaderTests(OneNode one)
         await client.SendText("""{"action":"dump"}""");
         await client.Close(1000);
 
-        Assert.Equal(Entries, (await client.Receive()).Json().Number("count"));
+        Assert.Equal(Entries, (await client.Receive(TimeSpan.FromMinutes(1))).Json().Number("count"));
         Assert.Equal(1000, (await client.Receive()).CloseCode);
     }
 }

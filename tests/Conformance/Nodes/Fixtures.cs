@@ -39,6 +39,14 @@ public sealed class TunedNode() : SharedNodes(1, NodeSettings.With(
     public const int Capacity = 3;
     public const int HistoryChanges = 10;
     public const string ReplicaToken = "a-token-for-tests-0123456789";
+
+    /// <summary>Its metrics when the sheets of all tests so far are gone.</summary>
+    public async Task<Dictionary<string, double>> WhenUnused()
+    {
+        var told = await Node.Metrics();
+        await Eventually.Until("no sheet is left", async () => (told = await Node.Metrics())["advocache_sheets"] == 0);
+        return told;
+    }
 }
 
 [CollectionDefinition(Name)]

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using AdvoCache.Host.CommandLine;
+using AdvoCache.Tests.Support;
 
 namespace AdvoCache.Tests.Host;
 
@@ -14,6 +15,7 @@ public class ClusterCommandTests
         using var cluster = StartCluster(out var basePort);
         foreach (var name in new[] { "n1", "n2", "n3" })
             await cluster.LineAsync($"{name} listening", line => IsListening(line, name));
+        await cluster.LineAsync("the introduction", static line => line.StartsWith("who leads", StringComparison.Ordinal));
         var introduced = cluster.Output.Where(line => line.Contains("  pid ", StringComparison.Ordinal)).ToList();
         Assert.Equal(
             [$"n1  ws://localhost:{basePort}/ws", $"n2  ws://localhost:{basePort + 1}/ws", $"n3  ws://localhost:{basePort + 2}/ws"],
@@ -89,19 +91,5 @@ public class ClusterCommandTests
     /// <summary>Below the ports that the system hands out, so that nobody gets them between here and the nodes' start.</summary>
     private static int FreeBasePort() => Enumerable.Range(0, 1000)
         .Select(_ => Random.Shared.Next(10_000, 30_000))
-        .First(port => new ClusterPlan(port, "").Nodes.All(node => IsFree(node.HttpPort) && IsFree(node.RaftPort)));
-
-    private static bool IsFree(int port)
-    {
-        try
-        {
-            using var listener = new TcpListener(IPAddress.Any, port);
-            listener.Start();
-            return true;
-        }
-        catch (SocketException)
-        {
-            return false;
-        }
-    }
+        .First(port => new ClusterPlan(port, "").Nodes.All(node => FreePorts.TryReserve(node.HttpPort) && FreePorts.TryReserve(node.RaftPort)));
 }

@@ -18,7 +18,7 @@ public sealed class RaftMemberTests
         var options = OneOfThree.OptionsOf("n1", folder.Path);
         var members = MemberDirectory.Open(options with { Members = [.. options.Members.Select(member => member with { RaftPort = ((IPEndPoint)frozen.LocalEndpoint).Port })] });
         await using var node = await OneOfThree.OpenAsync();
-        using var member = new RaftMember(node.Raft, node.Log, new(new(members, options.Secret), Quiet.Logger), "n2", isRemote: true, options.ElectionTimeout);
+        using var member = new RaftMember(node.Raft, node.Log, new(new(members, options.Secret), Quiet.Logger), "n2", isRemote: true, electionTimeout: TimeSpan.FromSeconds(2));
         await Assert.ThrowsAsync<MemberUnavailableException>(Round);
 
         var next = Round();

@@ -58,7 +58,19 @@ public sealed class UnwatchedSocketTests : IDisposable
     private static IEnumerable<nint> Watched()
         => from descriptor in Directory.EnumerateFiles("/proc/self/fd")
            where new FileInfo(descriptor).LinkTarget?.Contains("eventpoll", StringComparison.Ordinal) is true
-           from line in File.ReadLines("/proc/self/fdinfo/" + Path.GetFileName(descriptor))
+           from line in InfoOf(descriptor)
            where line.StartsWith("tfd:", StringComparison.Ordinal)
            select nint.Parse(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], System.Globalization.CultureInfo.InvariantCulture);
+
+    private static string[] InfoOf(string descriptor)
+    {
+        try
+        {
+            return File.ReadAllLines("/proc/self/fdinfo/" + Path.GetFileName(descriptor));
+        }
+        catch (IOException)
+        {
+            return []; // another test has closed it meanwhile
+        }
+    }
 }
