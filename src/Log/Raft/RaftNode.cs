@@ -78,8 +78,8 @@ internal sealed class RaftNode : RaftCluster<RaftMember>
     /// <summary>It leads, and others are there.</summary>
     internal bool LeadsOthers => Leads && IsAnotherThere;
 
-    /// <summary>It leads and needs others for a majority, but all their connections have ended.</summary>
-    internal bool IsDeserted => Leads && Others is not [] && !IsAnotherThere;
+    /// <summary>It leads and needs others for a majority, but all their connections have ended. They also end when it steps down for a later term, whose leader it has yet to hear.</summary>
+    internal bool IsDeserted => Leads && Term == LedTerm && Others is not [] && !IsAnotherThere;
 
     private bool IsAnotherThere => Others.Any(static other => other.Session is { IsOpen: true });
 

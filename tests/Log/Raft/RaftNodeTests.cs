@@ -19,15 +19,34 @@ public sealed class RaftNodeTests
     public async Task A_leader_that_stands_aside_without_resigning_knows_no_leader_and_is_not_deserted()
     {
         await using var node = await OneOfThree.OpenAsync();
-        var all = node.Members.Table;
-        await node.Raft.SetVotersAsync(all.Without("n2").Without("n3") with { Version = new(1) });
-        await node.Raft.StartAsync();
-        Assert.True(node.Raft.Leads);
+        await LeadAlone(node);
 
         Assert.True(await node.Raft.EnableStandbyModeAsync());
-        await node.Raft.SetVotersAsync(all with { Version = new(2) });
+        await AddOthers(node);
 
         Assert.False(node.Raft.IsDeserted);
         Assert.Null(node.Raft.Leader);
     }
+
+    [Fact]
+    public async Task A_leader_that_knows_of_a_later_term_is_not_deserted()
+    {
+        await using var node = await OneOfThree.OpenAsync();
+        await LeadAlone(node);
+
+        await node.Log.ForRaft.UpdateTermAsync(node.Raft.Term + 1, resetLastVote: true);
+        await AddOthers(node);
+
+        Assert.False(node.Raft.IsDeserted);
+    }
+
+    private static async Task LeadAlone(OneOfThree node)
+    {
+        await node.Raft.SetVotersAsync(node.Members.Table.Without("n2").Without("n3") with { Version = new(1) });
+        await node.Raft.StartAsync();
+        Assert.True(node.Raft.Leads);
+    }
+
+    /// <summary>It has no connection to them.</summary>
+    private static Task AddOthers(OneOfThree node) => node.Raft.SetVotersAsync(node.Members.Table with { Version = new(2) });
 }
