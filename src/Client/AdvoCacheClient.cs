@@ -70,7 +70,7 @@ public sealed partial class AdvoCacheClient : IAsyncDisposable, IDisposable
     /// <summary>For how long the client has heard nothing; zero while it is connected.</summary>
     public TimeSpan Lag => _session.Lag;
 
-    /// <summary>The greatest log index that the client has heard of: its copy is that of the log there, own writes on their way aside.</summary>
+    /// <summary>The greatest log index that the client has heard of: its copy is that of the log there, own writes on their way aside. No answered write of its own has a greater one.</summary>
     public long LastIndex => _session.Heard.Index;
 
     /// <summary>The nodes that the client knows: those that it was given, and those that it was told of.</summary>

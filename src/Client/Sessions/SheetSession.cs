@@ -183,9 +183,14 @@ internal sealed class SheetSession(AdvoCacheClientOptions options, NearCache cac
                 Followed();
                 break;
             case MessageKind.Reply:
-                if (!requests.TryAnswer(message))
-                    throw new JsonException("An answer came that nobody waits for.");
-                break;
+                // The caller goes on at once on another thread, and is not to find an index from before its answer.
+                lock (_gate)
+                {
+                    if (!requests.TryAnswer(message))
+                        throw new JsonException("An answer came that nobody waits for.");
+                    AdvanceTo(message.Index);
+                }
+                return;
             case MessageKind.SheetState:
                 cache.Replace(message.Value);
                 lock (_gate)
@@ -197,10 +202,15 @@ internal sealed class SheetSession(AdvoCacheClientOptions options, NearCache cac
                 metrics.Changed();
                 break;
         }
-        if (message.Index <= _heard.Index)
+        AdvanceTo(message.Index);
+    }
+
+    private void AdvanceTo(long index)
+    {
+        if (index <= _heard.Index)
             return;
         lock (_gate)
-            _heard = _heard with { Index = message.Index };
+            _heard = _heard with { Index = index };
     }
 
     private void Followed()
