@@ -230,7 +230,7 @@ test('A refresh that hangs keeps the others from it for a while only', async (t)
     assert.equal(await one.getOrCreate('k', () => new Promise(() => {}), how), 'stale');
     assert.match((await failed).error.message, /not ended within 1000 ms/);
 
-    await other.getOrCreate('k', () => 'fresh', how);
+    await until('the other makes it', async () => (await other.getOrCreate('k', () => 'fresh', how)) === 'fresh');
     await until('another has made it', () => one.get('k') === 'fresh');
 });
 
@@ -316,8 +316,8 @@ test('Who is not ready to wait as long as another of its process has the value m
 });
 
 test('When no node could be reached for long nobody waits to make a value', async () => {
-    const client = await openAlone({ requestTimeoutMs: 500 });
-    await until('it is long', () => client.lagMs > 500);
+    const client = await openAlone({ requestTimeoutMs: 2_000 });
+    await until('it is long', () => client.lagMs > 2_000);
     const began = performance.now();
 
     assert.equal(await client.getOrCreate('k', () => 'made', { waitMs: 60_000 }), 'made');

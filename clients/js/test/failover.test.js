@@ -45,10 +45,8 @@ test(`Clients outlive ${KILLS} leaders and lose nothing`, async (t) => {
 
     t.diagnostic(`gaps of single writers: ${spread(gaps.flat())}`);
     t.diagnostic(`gaps until all write: ${spread(gaps.map((each) => Math.max(...each)))}`);
-    for (const client of clients) {
-        const seen = () => ({ state: client.state, size: client.size, index: client.lastIndex, reference: [writers[0].size, writers[0].lastIndex] });
-        await until('all hold the same', () => isSame(contentOf(client), contentOf(writers[0])), { timeoutMs: 20_000, seen });
-    }
+    const seen = () => clients.map((client) => ({ state: client.state, size: client.size, index: client.lastIndex }));
+    await until('all hold the same', () => clients.every((client) => isSame(contentOf(client), contentOf(writers[0]))), { timeoutMs: 20_000, seen });
     for (const client of clients) {
         for (const { acknowledged } of records) {
             for (const [key, value] of acknowledged)

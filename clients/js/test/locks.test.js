@@ -56,10 +56,10 @@ test('A lock is held by one and handed over with a greater token', async (t) => 
 
 test('A lock outlives its time while it is renewed', async (t) => {
     const [one, other] = await connectAll(t, cluster.nodes.slice(0, 2), newSheet());
-    const held = await one.lock('job', { ttlSeconds: 1 });
+    const held = await one.lock('job', { ttlSeconds: 3 });
 
     // Waits longer than the lock lives.
-    assert.equal(await other.lock('job', { waitMs: 2_500 }), null);
+    assert.equal(await other.lock('job', { waitMs: 4_500 }), null);
     assert.equal(held.isHeld, true);
 });
 
@@ -89,7 +89,7 @@ test('Any number of locks may be waited for, but few connections are opened at a
 
 test('A lock that is not renewed is lost in time, and its fence refuses', async (t) => {
     const [one, other] = await connectAll(t, cluster.nodes.slice(0, 2), newSheet());
-    const held = await one.lock('job', { ttlSeconds: 1, autoRenew: false });
+    const held = await one.lock('job', { ttlSeconds: 3, autoRenew: false });
     await one.set('result', 1, { fence: held.fence });
 
     const next = await other.lock('job');

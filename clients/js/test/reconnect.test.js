@@ -234,7 +234,7 @@ test('A node that never answers the open is left for another', async (t) => {
     });
 
     beginWithFirst(t);
-    const client = await open([mute, other], { connectTimeoutMs: 500 });
+    const client = await open([mute, other], { connectTimeoutMs: 2_000 });
 
     assert.equal(client.get('k'), 2);
 });

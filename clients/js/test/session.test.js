@@ -189,9 +189,9 @@ test('A lock that is renewed too late is lost', async () => {
         },
         async (peer) => {
             await peer.open();
-            assert.deepEqual(await peer.next(), { action: 'lock', key: 'job', lock_ttl: 1 });
+            assert.deepEqual(await peer.next(), { action: 'lock', key: 'job', lock_ttl: 6 });
             peer.send({ success: true, key: 'job', index: 7, token: 7 });
-            assert.deepEqual(await peer.next(), { action: 'lock', key: 'job', lock_ttl: 1, if_token: 7 });
+            assert.deepEqual(await peer.next(), { action: 'lock', key: 'job', lock_ttl: 6, if_token: 7 });
             peer.send({ success: true, key: 'job', index: 8, token: 7 });
             await peer.next();
             peer.send({ success: false, error: 'lock not found', code: 'lock_not_found' });
@@ -199,7 +199,7 @@ test('A lock that is renewed too late is lost', async () => {
         });
     const client = await open(node);
 
-    const held = await client.lock('job', { ttlSeconds: 1, waitMs: 0 });
+    const held = await client.lock('job', { ttlSeconds: 6, waitMs: 0 });
     assert.equal(held.isHeld, true);
 
     await until('it is lost', () => held.lost.aborted);

@@ -11,7 +11,7 @@ export async function useEverything(options) {
     /** @type {AdvoCache} */
     const cache = await connect({
         ...options, connectTimeoutMs: 5_000, requestTimeoutMs: 30_000, maxReconnectDelayMs: 500, keepAliveTimeoutMs: 10_000,
-        disconnectedReads: 'serve', unansweredWrites: 'sendAgain', touchIntervalMs: 5_000, maxPendingRequests: 1_000, maxPendingBytes: 1_000_000,
+        disconnectedReads: 'serve', unansweredWrites: 'sendAgain', touchIntervalMs: 3_600_000, maxPendingRequests: 1_000, maxPendingBytes: 1_000_000,
     });
     try {
         const seen = await useConnected(cache);

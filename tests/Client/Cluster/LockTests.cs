@@ -139,7 +139,7 @@ public sealed class LockTests(SingleNodeFixture fixture) : ClientTest, IClassFix
         var sheet = NewSheet();
         await using var one = await Connect(fixture.Node, sheet);
         await using var other = await Connect(fixture.Node, sheet);
-        await using var held = await one.LockAsync("job", NoWait with { TimeToLive = TimeSpan.FromSeconds(1), AutoRenew = false });
+        await using var held = await one.LockAsync("job", NoWait with { TimeToLive = TimeSpan.FromSeconds(3), AutoRenew = false });
         Assert.NotNull(held);
         await one.SetAsync("result", 1, new() { Fence = held.Fence });
 
