@@ -14,7 +14,7 @@ public sealed class DamagedSnapshotTests
     [Fact]
     public async Task The_leader_takes_another_and_the_follower_catches_up()
     {
-        await using var cluster = await TestCluster.Start(3, NodeSettings.With(("ADVO_SNAPSHOT_LOG_BYTES", "1048576"), ("ADVO_ELECTION_TIMEOUT_MS", "1000")));
+        await using var cluster = await TestCluster.Start(3, NodeSettings.With(("ADVO_SNAPSHOT_LOG_BYTES", "1048576"), NodeSettings.SlowElections));
         var leader = await cluster.WaitForLeader();
         var follower = cluster.Nodes.First(node => node != leader);
         await using var writer = await TestClient.Open(leader, "sheet", Password);
