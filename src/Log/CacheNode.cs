@@ -367,7 +367,7 @@ public sealed partial class CacheNode : IAsyncDisposable
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)
         {
-            // This node stops and stands aside for that; nothing may call it back.
+            // This node stops and may stand aside for that; nothing is to call it back.
             await Task.Delay(Timeout.InfiniteTimeSpan, token);
         }
     }

@@ -55,6 +55,9 @@ public abstract class ClusterTest(ITestOutputHelper output) : IAsyncLifetime
         await node.WaitForOutput("INFO  stopping");
     }
 
+    protected static Task HasTaken(NodeProcess node, string action, int count) =>
+        Eventually.Until($"{action} is taken", async () => (await node.Metrics()).GetValueOrDefault($"advocache_requests_total{{action=\"{action}\"}}") == count);
+
     /// <summary>For the notes of a run: shown with the test, and kept in measurements.txt beside the test assembly.</summary>
     protected void Report(string measurement)
     {

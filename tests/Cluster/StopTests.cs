@@ -1,3 +1,4 @@
+using System.Text.Json;
 using AdvoCache.Tests.Support;
 using Xunit.Abstractions;
 
@@ -56,7 +57,7 @@ public sealed class StopTests(ITestOutputHelper output) : ClusterTest(output)
         await client.SendText("""{"action":"dump"}""");
         await client.SendText("""{"action":"increment","key":"n"}""");
         stopping.Resume();
-        await Eventually.Until("both are taken", async () => (await stopping.Metrics()).GetValueOrDefault("advocache_requests_total{action=\"increment\"}") == 1);
+        await HasTaken(stopping, "increment", 1);
 
         stopping.Terminate();
 
@@ -157,6 +158,26 @@ public sealed class StopTests(ITestOutputHelper output) : ClusterTest(output)
             other.Resume();
         await using var moved = await Open(await Cluster.WaitForLeader());
         Assert.True((await moved.Set("k", 1)).Succeeded());
+    }
+
+    [Fact]
+    public async Task Followers_that_both_stop_while_their_leader_hangs_elect_one_of_themselves_and_answer_what_they_took()
+    {
+        var leader = await Cluster.WaitForLeader();
+        var followers = Cluster.Nodes.Remove(leader);
+        await using var one = await Open(followers[0]);
+        await using var other = await Open(followers[1]);
+        // The first look at the metrics takes longer than an election, and the stop is to come before that.
+        await Task.WhenAll(followers.Select(static follower => follower.Metrics()));
+        leader.Pause();
+        Task<JsonElement>[] writing = [one.Set("one", 1), other.Set("other", 2)];
+        await Task.WhenAll(followers.Select(static follower => HasTaken(follower, "set", 1)));
+
+        await Task.WhenAll(followers.Select(BeginStop));
+
+        Assert.All(await Task.WhenAll(writing), static reply => Assert.True(reply.Succeeded(), reply.ToString()));
+        foreach (var follower in followers)
+            Assert.Equal(0, await follower.WaitForExit(StopLimit));
     }
 
     private static async Task IsAnswered(RawWebSocket client)

@@ -74,7 +74,7 @@ public sealed class SuccessionTests(ITestOutputHelper output) : ClusterTest(outp
         await using var client = await Open(leader);
         await Task.WhenAll(Cluster.Nodes.Remove(leader).Select(follower => follower.Stop()));
         var writing = client.Set("k", 1);
-        await HasTakenSets(leader, 1);
+        await HasTaken(leader, "set", 1);
 
         await AllStop([leader]);
 
@@ -94,7 +94,7 @@ public sealed class SuccessionTests(ITestOutputHelper output) : ClusterTest(outp
         await client.Pipeline(Missed, _ => new { action = "set", key = "k", value }, (_, reply) => Assert.True(reply.Succeeded()));
         followers[1].Kill();
         var writing = client.Set("k", "last");
-        await HasTakenSets(leader, Missed + 1);
+        await HasTaken(leader, "set", Missed + 1);
 
         await BeginStop(leader);
         followers[0].Resume();
@@ -112,9 +112,6 @@ public sealed class SuccessionTests(ITestOutputHelper output) : ClusterTest(outp
         await HandsOver(leader);
         await AllStop(Cluster.Nodes.Remove(leader));
     }
-
-    private static Task HasTakenSets(NodeProcess node, int count) =>
-        Eventually.Until("it is taken", async () => (await node.Metrics()).GetValueOrDefault("advocache_requests_total{action=\"set\"}") == count);
 
     private static Task HandsOver(NodeProcess leader) => leader.WaitForOutput("gives the leadership");
 

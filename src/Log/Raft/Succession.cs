@@ -31,13 +31,14 @@ internal sealed class Succession(RaftNode raft, NodeOptions options)
     /// <summary>The last term whose leader was promised that this node takes over.</summary>
     private long _promised = RaftMessage.NoTerm;
 
-    /// <summary>It promises nothing any more.</summary>
+    /// <summary>It promises nothing any more, and is not the first to stand.</summary>
     private bool _stops;
 
     private bool HasPromiseToKeep => _promised != RaftMessage.NoTerm && (raft.Term == _promised || (raft.Term == _promised + 1 && raft.Leader is null));
 
     /// <summary>
     /// To be called when this node stops. True: it led, and another node takes over. False: it did not lead, or it goes on leading, because the others stop as well, do not answer or cannot be elected.
+    /// A follower can still be elected: its leader may fail before all is answered, and the other follower may stop too.
     /// </summary>
     internal async Task<bool> StopAsync(CancellationToken token)
     {
@@ -45,13 +46,11 @@ internal sealed class Succession(RaftNode raft, NodeOptions options)
             _stops = true;
         while (HasPromiseToKeep)
             await Task.Delay(LookAgainAfter, token);
-        var hasSuccessor = raft.Leads && await HasSuccessorAsync(raft.LedTerm, token);
-        if (raft.Leads && !hasSuccessor)
+        if (!raft.Leads || !await HasSuccessorAsync(raft.LedTerm, token))
             return false;
-        if (hasSuccessor)
-            raft.Lines.SteppingAside(raft.LedTerm);
+        raft.Lines.SteppingAside(raft.LedTerm);
         await StepAsideAsync(token);
-        return hasSuccessor && await IsSucceededAsync(raft.LedTerm, token);
+        return await IsSucceededAsync(raft.LedTerm, token);
     }
 
     /// <summary>Whether this node will take over when the leader of that term leaves.</summary>
@@ -96,7 +95,7 @@ internal sealed class Succession(RaftNode raft, NodeOptions options)
         lock (_gate)
         {
             _left = term;
-            if (!isFirst && _promised != term && Environment.TickCount64 - _refusedAt > options.ElectionTimeout.TotalMilliseconds)
+            if ((!isFirst || _stops) && _promised != term && Environment.TickCount64 - _refusedAt > options.ElectionTimeout.TotalMilliseconds)
                 return;
         }
         _ = StandAsync(term);
