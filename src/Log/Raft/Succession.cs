@@ -85,6 +85,23 @@ internal sealed class Succession(RaftNode raft, NodeOptions options)
         }
     }
 
+    /// <summary>
+    /// Waits for the next leader. If there is none in time, this node stands again, since nobody's log is longer: who has promised may lack entries, and who has them may stop.
+    /// </summary>
+    internal async Task<bool> IsSucceededAsync(long term, CancellationToken token)
+    {
+        for (var began = new Timestamp(); raft.Leader is null && began.Elapsed < LeadAgainAfter;)
+            await Task.Delay(LookAgainAfter, token);
+        if (raft.Leader is null)
+        {
+            raft.Lines.NobodyTookOver(term);
+            await ReturnAndStandAsync(token);
+        }
+        while (raft.Leader is null)
+            await Task.Delay(LookAgainAfter, token);
+        return !raft.Leads;
+    }
+
     /// <summary>To be called when a node that led in that term has ended its connection.</summary>
     internal void LeaderLeft(ClusterMemberId leader, long term)
     {
@@ -121,23 +138,6 @@ internal sealed class Succession(RaftNode raft, NodeOptions options)
                 return true;
         }
         return false;
-    }
-
-    /// <summary>
-    /// Waits for the next leader. If not even an election begins, this node stands again, since nobody's log is longer: who has promised may lack entries, and who has them may stop.
-    /// </summary>
-    private async Task<bool> IsSucceededAsync(long term, CancellationToken token)
-    {
-        for (var began = new Timestamp(); raft.Term == term && began.Elapsed < LeadAgainAfter;)
-            await Task.Delay(LookAgainAfter, token);
-        if (raft.Term == term)
-        {
-            raft.Lines.NobodyTookOver(term);
-            await ReturnAndStandAsync(token);
-        }
-        while (raft.Leader is null)
-            await Task.Delay(LookAgainAfter, token);
-        return !raft.Leads;
     }
 
     private async Task StandAsync(long term)

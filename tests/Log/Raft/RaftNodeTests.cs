@@ -1,3 +1,5 @@
+using AdvoCache.Tests.Support;
+
 namespace AdvoCache.Tests.Log.Raft;
 
 public sealed class RaftNodeTests
@@ -14,7 +16,7 @@ public sealed class RaftNodeTests
         Assert.Equal("n2", Assert.Single(node.Raft.Others).Name);
     }
 
-    /// <summary>So it is when a node that stops had no leadership to give up, and is elected before it stands aside.</summary>
+    /// <summary>So it is when a node has resigned, and is elected again before it stands aside.</summary>
     [Fact]
     public async Task A_leader_that_stands_aside_without_resigning_knows_no_leader_and_is_not_deserted()
     {
@@ -38,6 +40,24 @@ public sealed class RaftNodeTests
         await AddOthers(node);
 
         Assert.False(node.Raft.IsDeserted);
+    }
+
+    /// <summary>Who stood may have stopped since.</summary>
+    [Fact]
+    public async Task A_leader_that_has_stepped_aside_stands_again_also_after_an_election_that_nobody_won()
+    {
+        await using var node = await OneOfThree.OpenAsync();
+        await LeadAlone(node);
+        await node.Raft.Succession.StepAsideAsync(CancellationToken.None);
+        await AddOthers(node);
+        await node.Log.ForRaft.UpdateTermAsync(node.Raft.Term + 1, resetLastVote: true);
+        using var late = new CancellationTokenSource();
+
+        var waiting = node.Raft.Succession.IsSucceededAsync(node.Raft.LedTerm, late.Token);
+
+        await Eventually.Until("it stands", () => !node.Raft.Standby);
+        await late.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting);
     }
 
     private static async Task LeadAlone(OneOfThree node)
