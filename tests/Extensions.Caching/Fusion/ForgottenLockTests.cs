@@ -74,7 +74,7 @@ public sealed class ForgottenLockTests(NodeFixture fixture) : TwoFusionProcesses
         {
             GC.Collect();
             GC.WaitForPendingFinalizers();
-            return await AcquireAsync(others) is not null;
+            return await AcquireAsync(others, TimeSpan.Zero) is not null;
         });
     }
 
@@ -82,10 +82,10 @@ public sealed class ForgottenLockTests(NodeFixture fixture) : TwoFusionProcesses
     public async Task A_lock_that_is_never_freed_ends_all_the_same()
     {
         var forgetful = new AdvoCacheDistributedLocker(One.Client, new() { MaxLockDuration = TimeSpan.FromMilliseconds(200) });
-        var kept = await AcquireAsync(forgetful);
+        var kept = await AcquireAsync(forgetful, Eventually.DefaultTimeout);
         Assert.NotNull(kept);
 
-        await Eventually.Until("another gets it", async () => await AcquireAsync(new(Other.Client)) is not null);
+        await Eventually.Until("another gets it", async () => await AcquireAsync(new(Other.Client), TimeSpan.Zero) is not null);
 
         GC.KeepAlive(kept);
     }
@@ -105,8 +105,8 @@ public sealed class ForgottenLockTests(NodeFixture fixture) : TwoFusionProcesses
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private static async Task ForgetAsync(AdvoCacheDistributedLocker locker) => Assert.NotNull(await AcquireAsync(locker));
+    private static async Task ForgetAsync(AdvoCacheDistributedLocker locker) => Assert.NotNull(await AcquireAsync(locker, Eventually.DefaultTimeout));
 
-    private static async Task<object?> AcquireAsync(AdvoCacheDistributedLocker locker)
-        => await locker.AcquireLockAsync("cache", "", "", "k", "lock", TimeSpan.Zero, null, CancellationToken.None);
+    private static async Task<object?> AcquireAsync(AdvoCacheDistributedLocker locker, TimeSpan timeout)
+        => await locker.AcquireLockAsync("cache", "", "", "k", "lock", timeout, null, CancellationToken.None);
 }

@@ -62,7 +62,7 @@ public sealed class LockerTests
         var next = others.AcquireLock(CacheName, "", "", "k", "lock", Timeout.InfiniteTimeSpan, null, CancellationToken.None);
         Assert.NotNull(next);
         others.ReleaseLock(CacheName, "", "", "k", "lock", next, null, CancellationToken.None);
-        Assert.NotNull(await AcquireAsync(locker, TimeSpan.Zero));
+        Assert.Empty(await one.LocksAsync());
     }
 
     /// <summary>FusionCache frees no lock when the write of what its factory made is cancelled.</summary>
