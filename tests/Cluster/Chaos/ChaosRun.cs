@@ -39,7 +39,7 @@ internal sealed class ChaosRun(Row row, LabCluster lab, Recording recording, int
 
     public async Task Play()
     {
-        _battle = new Battle(_arena);
+        _battle = new Battle(_arena) { Hold = row.Hold };
         using var stopWork = new CancellationTokenSource();
         using var stopWatch = new CancellationTokenSource();
         var watchers = Enumerable.Range(Registers + Locks + Expiries + Readings, Watchers).Select(number => new Watcher(_arena, number)).ToArray();

@@ -15,6 +15,9 @@ internal sealed record Row(string Name, params IReadOnlyList<Fault> Faults)
     /// <summary>The same in a sample.</summary>
     public required int Sample { get; init; }
 
+    /// <summary>See <see cref="Battle.Hold"/>.</summary>
+    public TimeSpan? Hold { get; init; }
+
     public LabOptions Options { get; init; } = new();
 
     /// <summary>How long each client waits between two steps in a full run. Together they ask about a hundred times a second.</summary>

@@ -18,6 +18,9 @@ internal sealed class Battle(Arena arena)
     /// <summary>What lasted when; to be read when the battle is over.</summary>
     public IReadOnlyList<Window> Windows => _windows;
 
+    /// <summary>How long every fault lasts; null: as long as it says itself.</summary>
+    public TimeSpan? Hold { get; init; }
+
     public LabCluster Lab => arena.Lab;
 
     public async Task<NodeProcess> Leader() => await Eventually.Get("there is a leader", Lab.Leader, Limit, () => Lab.Cluster.Output);
@@ -39,7 +42,7 @@ internal sealed class Battle(Arena arena)
         var from = arena.Recording.Now;
         try
         {
-            await Task.Delay(hold);
+            await Task.Delay(Hold ?? hold);
         }
         finally
         {
