@@ -63,6 +63,7 @@ public sealed class LockerTests
         Assert.NotNull(next);
         others.ReleaseLock(CacheName, "", "", "k", "lock", next, null, CancellationToken.None);
         Assert.Empty(await one.LocksAsync());
+        Assert.NotNull(await AcquireAsync(locker, Eventually.DefaultTimeout));
     }
 
     /// <summary>FusionCache frees no lock when the write of what its factory made is cancelled.</summary>
