@@ -45,6 +45,8 @@ public sealed class DurableLogTests : IDisposable
         const int Entries = 5_000;
         await using var log = await Open("node");
         await Append(log, first: 1, Entries);
+        // The first call of a generic virtual method enters it in a table of the runtime, which may grow then: by 12 KB or more, charged to this thread.
+        await log.ForRaft.ReadAsync(new Counter(), 1, 2, CancellationToken.None);
 
         var before = GC.GetAllocatedBytesForCurrentThread();
         var counting = log.ForRaft.ReadAsync(new Counter(), 1, Entries, CancellationToken.None);
