@@ -38,7 +38,7 @@ internal sealed class Succession(RaftNode raft, NodeOptions options)
 
     /// <summary>
     /// To be called when this node stops. True: it led, and another node takes over. False: it did not lead, or it goes on leading, because the others stop as well, do not answer or cannot be elected.
-    /// A follower can still be elected: its leader may fail before all is answered, and the other follower may stop too.
+    /// A follower can still be elected: its leader may fail before all is answered, and the other follower may stop too. One that stands aside for its volume goes on doing so.
     /// </summary>
     internal async Task<bool> StopAsync(CancellationToken token)
     {
@@ -87,16 +87,19 @@ internal sealed class Succession(RaftNode raft, NodeOptions options)
 
     /// <summary>
     /// Waits for the next leader. If there is none in time, this node stands again, since nobody's log is longer: who has promised may lack entries, and who has them may stop.
+    /// Either way it can be elected afterwards, as any follower that stops; the token ends the waiting, but not that.
     /// </summary>
     internal async Task<bool> IsSucceededAsync(long term, CancellationToken token)
     {
-        for (var began = new Timestamp(); raft.Leader is null && began.Elapsed < LeadAgainAfter;)
-            await Task.Delay(LookAgainAfter, token);
-        if (raft.Leader is null)
+        for (var began = new Timestamp(); raft.Leader is null && began.Elapsed < LeadAgainAfter && !token.IsCancellationRequested;)
+            await Task.Delay(LookAgainAfter, CancellationToken.None);
+        if (raft.Leader is not null)
         {
-            raft.Lines.NobodyTookOver(term);
-            await ReturnAndStandAsync(token);
+            await raft.RevertToNormalModeAsync(raft.Stopping).AsTask().WaitAsync(token);
+            return true;
         }
+        raft.Lines.NobodyTookOver(term);
+        await ReturnAndStandAsync(raft.Stopping).WaitAsync(token);
         while (raft.Leader is null)
             await Task.Delay(LookAgainAfter, token);
         return !raft.Leads;

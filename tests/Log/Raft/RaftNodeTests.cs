@@ -1,3 +1,4 @@
+using AdvoCache.Log;
 using AdvoCache.Tests.Support;
 
 namespace AdvoCache.Tests.Log.Raft;
@@ -47,9 +48,7 @@ public sealed class RaftNodeTests
     public async Task A_leader_that_has_stepped_aside_stands_again_also_after_an_election_that_nobody_won()
     {
         await using var node = await OneOfThree.OpenAsync();
-        await LeadAlone(node);
-        await node.Raft.Succession.StepAsideAsync(CancellationToken.None);
-        await AddOthers(node);
+        await StepAside(node);
         await node.Log.ForRaft.UpdateTermAsync(node.Raft.Term + 1, resetLastVote: true);
         using var late = new CancellationTokenSource();
 
@@ -58,6 +57,38 @@ public sealed class RaftNodeTests
         await Eventually.Until("it stands", () => !node.Raft.Standby);
         await late.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting);
+    }
+
+    /// <summary>Asking a member that hangs to take over may have used the time up.</summary>
+    [Fact]
+    public async Task A_leader_that_has_stepped_aside_stands_again_also_when_its_time_is_up()
+    {
+        await using var node = await OneOfThree.OpenAsync();
+        await StepAside(node);
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => node.Raft.Succession.IsSucceededAsync(node.Raft.LedTerm, new(canceled: true)));
+
+        await Eventually.Until("it stands", () => !node.Raft.Standby);
+    }
+
+    /// <summary>Its successor may fail before all is answered, and the third node lack entries.</summary>
+    [Fact]
+    public async Task A_leader_that_has_handed_over_can_be_elected_again()
+    {
+        await using var node = await OneOfThree.OpenAsync();
+        await StepAside(node);
+        await node.Raft.HearAsync(RaftNode.IdOf("n2"), node.Raft.Term + 1);
+
+        Assert.True(await node.Raft.Succession.IsSucceededAsync(node.Raft.LedTerm, CancellationToken.None));
+
+        Assert.False(node.Raft.Standby);
+    }
+
+    private static async Task StepAside(OneOfThree node)
+    {
+        await LeadAlone(node);
+        await node.Raft.Succession.StepAsideAsync(CancellationToken.None);
+        await AddOthers(node);
     }
 
     private static async Task LeadAlone(OneOfThree node)
