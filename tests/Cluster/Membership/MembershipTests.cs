@@ -186,6 +186,8 @@ public sealed class MembershipTests(ITestOutputHelper output) : IAsyncLifetime
         var third = Start(n3, n1, n2, n3);
         var forget = await JoinInTwoSteps(n3, third, witness: second);
         await Write(second);
+        // The first two are a majority without the third, which is about to have the only copy.
+        await AssertEqual(second, third);
         _nodes.ForEach(static node => node.Kill());
         forget();
 
