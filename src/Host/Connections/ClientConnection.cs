@@ -119,19 +119,23 @@ internal sealed class ClientConnection
     /// <summary>Serves the connection until either side ends it.</summary>
     internal async Task RunAsync()
     {
-        var goodbye = false;
+        var closes = false;
         try
         {
             // A close frame that answers ours is no goodbye: the client was sent away and may come back.
-            goodbye = await ServeAsync() && !_ending && !(MayComeBack && _reader.GoodbyeCode != CloseCodes.Normal);
+            closes = await ServeAsync() && !_ending;
         }
         finally
         {
             _hasLeft = true;
             _reader.DropAside();
-            // Sparse, or who asks for its locks next would overtake its end.
-            if (ProposedSession != SessionId.None)
-                _services.Leave(ProposedSession, goodbye, new(IsSparse: Opened is not null, _lastSubmitted));
+            var leaving = LeaveAsync(goodbye: closes && !(MayComeBack && _reader.GoodbyeCode != CloseCodes.Normal));
+            if (closes)
+            {
+                // Who has the answer may count on its locks being free, on every node (docs/adr/0136).
+                await leaving;
+                _outbox.Close(_reader.GoodbyeCode, default);
+            }
             _services.Broadcaster.Forget(this);
             await FinishAsync();
         }
@@ -392,6 +396,11 @@ internal sealed class ClientConnection
         Refuse(ErrorCode.Unavailable, Node.IsCutOff ? Refusals.UnavailableText(Node) : "unavailable: too many requests wait for a majority"u8);
     }
 
+    /// <summary>Sparse, or who asks for its locks next would overtake its end.</summary>
+    private Task LeaveAsync(bool goodbye)
+        => ProposedSession == SessionId.None ? Task.CompletedTask : _services.LeaveAsync(ProposedSession, goodbye, new(IsSparse: Opened is not null, _lastSubmitted));
+
+    /// <summary>True: the client has sent a close frame, and all before it is answered.</summary>
     private async Task<bool> ServeAsync()
     {
         var atOnce = 0;
@@ -433,7 +442,6 @@ internal sealed class ClientConnection
                     break;
                 case Received.Goodbye:
                     await SettleAsync();
-                    _outbox.Close(_reader.GoodbyeCode, default);
                     return true;
                 case Received.TooLarge:
                     await SettleAsync();

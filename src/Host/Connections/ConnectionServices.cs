@@ -103,32 +103,42 @@ internal sealed class ConnectionServices
     internal SessionId NewSession() => new(Node.Run, (ulong)Interlocked.Increment(ref _lastSession));
 
     /// <summary>Takes a session off its sheet, as often as it takes: a sheet must not keep a collaborator that is gone.</summary>
-    internal void Leave(SessionId session, bool goodbye, Precedence precedence)
+    /// <returns>Completes when the first try is over, with success or without.</returns>
+    internal Task LeaveAsync(SessionId session, bool goodbye, Precedence precedence)
     {
         Interlocked.Increment(ref _leaving);
-        new Leaving(this, session, goodbye ? 0 : (long)Settings.SheetLinger.TotalMilliseconds, precedence).Submit();
+        var leaving = new Leaving(this, session, goodbye ? 0 : (long)Settings.SheetLinger.TotalMilliseconds, precedence);
+        leaving.Submit();
+        return leaving.Tried;
     }
 
     private sealed class Leaving(ConnectionServices services, SessionId session, long linger, Precedence precedence) : Submission
     {
         private static readonly TimeSpan RetryAfter = TimeSpan.FromMilliseconds(500);
 
+        private readonly TaskCompletionSource _tried = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        internal Task Tried => _tried.Task;
+
         internal void Submit()
         {
             if (!services.Node.TrySubmit(new CloseSession(linger), session, this, precedence))
-                SubmitLater();
+                Failed(maybe: false);
         }
 
         // It is gone, or unknown because its node was given up: either way it holds nothing any more.
-        protected override void Applied(in Reply reply) => Interlocked.Decrement(ref services._leaving);
+        protected override void Applied(in Reply reply)
+        {
+            Interlocked.Decrement(ref services._leaving);
+            _tried.TrySetResult();
+        }
 
         protected override void Failed(bool maybe)
         {
+            _tried.TrySetResult();
             // When this process ends, the cluster ends its sessions by itself.
             if (!services.Node.IsStopping)
-                SubmitLater();
+                _ = Task.Delay(RetryAfter).ContinueWith(_ => Submit(), TaskScheduler.Default);
         }
-
-        private void SubmitLater() => _ = Task.Delay(RetryAfter).ContinueWith(_ => Submit(), TaskScheduler.Default);
     }
 }
