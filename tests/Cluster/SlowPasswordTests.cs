@@ -25,6 +25,20 @@ public sealed class SlowPasswordTests(ITestOutputHelper output) : ClusterTest(ou
         Assert.Equal(1001, (await client.Receive()).CloseCode);
     }
 
+    /// <summary>Otherwise each end would take the other for dead.</summary>
+    [Fact]
+    public async Task A_client_whose_new_password_is_hashed_is_heard_meanwhile_and_gets_its_answers_in_order()
+    {
+        await using var client = await RawWebSocket.Connect(Cluster.Nodes[0]);
+
+        await client.SendTogether(
+            $$"""{"action":"open","sheet":"{{Sheet}}","password":"{{Password}}","subscribe":false,"id":1}""", """{"action":"set","key":"k","value":1,"id":2}""");
+        await client.Ping("are you there");
+
+        Assert.Equal(IncomingKind.Pong, (await client.Receive(Patience)).Kind);
+        await SucceedInOrder(client);
+    }
+
     [Fact]
     public async Task A_client_whose_password_is_checked_is_heard_meanwhile_and_may_leave()
     {
@@ -44,9 +58,14 @@ public sealed class SlowPasswordTests(ITestOutputHelper output) : ClusterTest(ou
         var refusal = (await leaving.Receive()).Json();
         Assert.Equal(("unavailable", 1), (refusal.Text("code"), refusal.Number("id")));
         Assert.Equal(1000, (await leaving.Receive()).CloseCode);
+        await SucceedInOrder(asking);
+    }
+
+    private static async Task SucceedInOrder(RawWebSocket client)
+    {
         foreach (var id in (int[])[1, 2])
         {
-            var reply = (await asking.Receive(Patience)).Json();
+            var reply = (await client.Receive(Patience)).Json();
             Assert.Equal((true, id), (reply.Succeeded(), reply.Number("id")));
         }
     }

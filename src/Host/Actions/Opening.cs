@@ -79,9 +79,8 @@ internal static class Opening
         }
         for (var attempt = 0; attempt < MaxAttempts; attempt++)
         {
-            // A new sheet is made also for a client that has left: its next try would else begin at the end of the queue.
             if (hash is null)
-                hash = await services.Passwords.HashAsync(request.Sheet, request.Password).WaitAsync(stopping);
+                hash = await HashAsync(connection, request, stopping);
             else if (!await VerifyOrRefuseAsync(connection, request, hash, stopping))
                 return;
             if (hash is null)
@@ -112,12 +111,19 @@ internal static class Opening
         RefuseForNow(connection, request, maybe: false);
     }
 
+    /// <summary>A new sheet is made also for a client that has left: its next try would else begin at the end of the queue.</summary>
+    private static async Task<byte[]?> HashAsync(ClientConnection connection, OpenRequest request, CancellationToken stopping)
+    {
+        var hashing = connection.Services.Passwords.HashAsync(request.Sheet, request.Password).WaitAsync(stopping);
+        await StaysForAsync(connection, hashing);
+        return await hashing;
+    }
+
     /// <summary>A client that gives up frees its connection's place at once. The check goes on, so that its next try finds the answer.</summary>
     private static async Task<bool> VerifyOrRefuseAsync(ClientConnection connection, OpenRequest request, byte[] hash, CancellationToken stopping)
     {
         var verifying = connection.Services.Passwords.VerifyAsync(request.Password, hash).WaitAsync(stopping);
-        await ((Task)verifying).WaitAsync(ReadOnAfter, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!verifying.IsCompleted && !await connection.StaysForAsync(verifying))
+        if (!await StaysForAsync(connection, verifying))
         {
             connection.Refuse(request.Id, ErrorCode.Unavailable, "unavailable: the connection ended before its password was checked"u8);
             return false;
@@ -134,6 +140,13 @@ internal static class Opening
                 RefuseTooMany(connection, request);
                 return false;
         }
+    }
+
+    /// <summary>Reads on when bcrypt takes long, or each end would miss the other's answers to its pings. False: the connection ends, and nothing was asked behind the open.</summary>
+    private static async Task<bool> StaysForAsync(ClientConnection connection, Task bcrypt)
+    {
+        await bcrypt.WaitAsync(ReadOnAfter, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return bcrypt.IsCompleted || await connection.StaysForAsync(bcrypt);
     }
 
     private static bool TrySubmit(ClientConnection connection, OpenRequest request, OpenSheet open, PendingOpen pending)
