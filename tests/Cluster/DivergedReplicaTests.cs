@@ -34,6 +34,7 @@ public sealed class DivergedReplicaTests(ITestOutputHelper output)
         await client.Set("early", "right");
         for (var set = 0; set < Sets; set++)
             await client.Set("large", new string('x', ValueChars));
+        await cluster.WaitUntilCaughtUp(odd);
         await Eventually.Until("the nodes found their states equal", () => AllAgreeAfter(cluster.Nodes, 0), Limit, () => cluster.Output);
         await odd.Stop();
         Alter(odd, alteration);

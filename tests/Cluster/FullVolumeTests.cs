@@ -92,7 +92,10 @@ public sealed class FullVolumeTests(ITestOutputHelper output) : IAsyncLifetime
         await using var client = await TestClient.Open(full, Sheet, Password);
         for (var i = 0; i < logMiB * 16; i++)
             Assert.True((await client.Set("k", new string('v', 64 * 1024))).Succeeded());
-        await Eventually.Until($"it has {files}", () => Directory.EnumerateFiles(full.DataDirectory, files, SearchOption.AllDirectories).Any());
+        // A snapshot that was held back for a follower is let go with the next entry.
+        await Eventually.Until(
+            $"it has {files}",
+            async () => (await client.Set("next", 1)).Succeeded() && Directory.EnumerateFiles(full.DataDirectory, files, SearchOption.AllDirectories).Any());
 
         Fill(full);
 

@@ -7,6 +7,8 @@ public sealed class LaggingFollowerTests
 {
     private const string Password = "correct horse";
 
+    private const int SnapshotLogBytes = 32 * 1024 * 1024;
+
     /// <summary>Of <see cref="Value"/>: more than the 8 MiB that any snapshot is held back for here, less than the 32 after which the next is due.</summary>
     private const int SetsBehindSnapshot = 12;
 
@@ -22,7 +24,11 @@ public sealed class LaggingFollowerTests
         await using var client = await TestClient.Open(follower, "quiet", Password);
 
         follower.Pause();
-        await WriteBehindNextSnapshot(writer, leader);
+        // Counted, or more than is kept might be written before its file is there. The nodes take their first ones a third of the distance apart.
+        var firstAfterBytes = SnapshotLogBytes * (1 + cluster.Nodes.IndexOf(leader)) / 3;
+        await Write(writer, (firstAfterBytes / Value.Length) + 1);
+        await Eventually.Until("the leader has a snapshot", () => leader.Snapshots is not []);
+        await Write(writer, SetsBehindSnapshot);
         follower.Resume();
 
         await cluster.WaitUntilCaughtUp(follower);
@@ -41,25 +47,29 @@ public sealed class LaggingFollowerTests
         var first = await WriteBehindNextSnapshot(writer, leader);
         await WriteBehindNextSnapshot(writer, leader);
 
-        await Eventually.Until("the log has let go of the first snapshot", () => !File.Exists(first));
+        // That takes an entry behind the moment at which the second is complete.
+        await Eventually.Until("the log has let go of the first snapshot", async () => (await writer.Set("next", 1)).Succeeded() && !File.Exists(first));
     }
 
     /// <summary>The leader has patience with a silent follower for two election timeouts.</summary>
-    private static Task<TestCluster> Start() => TestCluster.Start(3, NodeSettings.With(("ADVO_SNAPSHOT_LOG_BYTES", "33554432"), ("ADVO_ELECTION_TIMEOUT_MS", "5000")));
+    private static Task<TestCluster> Start() => TestCluster.Start(3, NodeSettings.With(("ADVO_SNAPSHOT_LOG_BYTES", $"{SnapshotLogBytes}"), ("ADVO_ELECTION_TIMEOUT_MS", "5000")));
 
     /// <summary>Answers the path of that snapshot.</summary>
     private static async Task<string> WriteBehindNextSnapshot(TestClient writer, NodeProcess leader)
     {
         var before = Newest();
         while (Newest() == before)
-            await Write();
+            await Write(writer, 1);
         var taken = Newest()!;
-        for (var i = 0; i < SetsBehindSnapshot; i++)
-            await Write();
+        await Write(writer, SetsBehindSnapshot);
         return taken;
 
         string? Newest() => leader.Snapshots.LastOrDefault();
+    }
 
-        async Task Write() => Assert.True((await writer.Set("k", Value)).Succeeded());
+    private static async Task Write(TestClient writer, int sets)
+    {
+        for (var i = 0; i < sets; i++)
+            Assert.True((await writer.Set("k", Value)).Succeeded());
     }
 }

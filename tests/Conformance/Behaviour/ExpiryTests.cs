@@ -54,10 +54,10 @@ public sealed class ExpiryTests(ThreeNodes three)
     public async Task A_set_again_lives_by_its_new_ttl()
     {
         await using var client = await TestClient.Open(three.Nodes[0], _sheet, Fresh.Password);
-        await client.Ask(new { action = "set", key = "k", value = 1, ttl = 1 });
+        await client.Ask(new { action = "set", key = "k", value = 1, ttl = 3 });
         await client.Ask(new { action = "set", key = "k", value = 2, ttl = 3_600 });
-        await client.Ask(new { action = "set", key = "clock", value = 1, ttl = 1 });
-        // When the clock's second is over, so is the first life of k.
+        await client.Ask(new { action = "set", key = "clock", value = 1, ttl = 3 });
+        // When the clock's time is over, so is the first life of k.
         Assert.Equal("clock", (await client.Broadcast()).Text("key"));
         Assert.True((await client.Get("k")).Succeeded());
     }

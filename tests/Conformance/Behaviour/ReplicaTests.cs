@@ -55,6 +55,7 @@ public sealed class ReplicaTests(TunedNode tuned)
     [Fact]
     public async Task It_hears_every_kind_of_change()
     {
+        await tuned.WhenUnused();
         await using var client = await TestClient.Open(tuned.Node, _sheet, Fresh.Password);
         await using var replica = await Register();
         Assert.Equal("full_state", (await replica.Broadcast()).Text("type"));
@@ -85,6 +86,7 @@ public sealed class ReplicaTests(TunedNode tuned)
     [Fact]
     public async Task It_hears_what_is_evicted()
     {
+        await tuned.WhenUnused();
         await using var client = await TestClient.Open(tuned.Node, _sheet, Fresh.Password);
         await using var replica = await Register();
         await replica.Broadcast();

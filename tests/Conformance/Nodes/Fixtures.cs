@@ -26,8 +26,8 @@ public abstract class SharedNodes(int size, ImmutableDictionary<string, string> 
 /// <summary>One node with the defaults, but that expired entries go within the second, and that idle clients learn the index as soon.</summary>
 public sealed class OneNode() : SharedNodes(1, NodeSettings.With(("ADVO_TTL_CLEANUP_SECONDS", "1"), ("ADVO_INDEX_INTERVAL_SECONDS", "1")));
 
-/// <summary>A cluster of three, else the same.</summary>
-public sealed class ThreeNodes() : SharedNodes(3, NodeSettings.With(("ADVO_TTL_CLEANUP_SECONDS", "1")));
+/// <summary>A cluster of three, else the same. It is to keep its leader, with whom the order of the latest reads would go.</summary>
+public sealed class ThreeNodes() : SharedNodes(3, NodeSettings.With(("ADVO_TTL_CLEANUP_SECONDS", "1"), NodeSettings.SlowElections));
 
 /// <summary>One node with what few operators want: tiny sheets that never linger, hardly any history, and an open door for replicas.</summary>
 public sealed class TunedNode() : SharedNodes(1, NodeSettings.With(
