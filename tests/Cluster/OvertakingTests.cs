@@ -24,9 +24,10 @@ public sealed class OvertakingTests(ITestOutputHelper output) : ClusterTest(outp
         var third = Cluster.Nodes.Single(node => node != leader && node != follower);
         await using var loader = await TestClient.Open(follower, "bulk", Password);
         await using var batcher = await RawWebSocket.Open(follower, "batch", Password);
-        await using var holder = await Open(follower);
+        await using var holder = await RawWebSocket.Open(follower, Sheet, Password);
         await using var client = await Open(follower);
-        Assert.True((await holder.Lock("l")).Succeeded());
+        await holder.SendText("""{"action":"lock","key":"l"}""");
+        Assert.True((await holder.Receive()).Json().Succeeded());
         third.Pause();
         leader.Pause();
 
@@ -34,7 +35,7 @@ public sealed class OvertakingTests(ITestOutputHelper output) : ClusterTest(outp
         for (var i = 0; i < BulkSets; i++)
             await loader.Send(new { action = "set", key = "k", value = BulkValue });
         await Queued(BulkSets + 1, loader.Send(new { action = "set", key = "k", value = "last" }));
-        await Queued(1, holder.Close());
+        await Queued(1, holder.Close(1000));
         await Queued(1, client.Send(new { action = "lock", key = "l" }));
         await Queued(1, client.Send(new { action = "delete_prefix", prefix = "p" }));
         string[] batch = [.. Enumerable.Repeat(JsonSerializer.Serialize(new { action = "set", key = "k", value = new string('v', 500) }), 8)];

@@ -180,6 +180,7 @@ internal sealed class MessageReader(FrameReader frames, MessageLimit asideLimit,
 
     private byte[] TakeAside()
     {
+        frames.NoteSignOfLife();
         var (message, room) = _aside.Dequeue();
         room?.Dispose();
         _bytesAside -= message.Length;

@@ -68,6 +68,26 @@ public sealed class KeepAliveTests
     }
 
     [Fact]
+    public async Task Nor_while_what_was_put_aside_is()
+    {
+        byte[] empty = [0x81, 0x80, 0, 0, 0, 0];
+        var limit = new MessageLimit(1 << 20, TimeProvider.System);
+        using var frames = new FrameReader(Stream.Null, [.. empty, .. empty, .. empty], 1024, limit, new(), _client.Outbox, _keepAlive);
+        var reader = new MessageReader(frames, limit, TimeProvider.System);
+        for (var message = 0; message < 3; message++)
+        {
+            await reader.ReceiveAheadAsync();
+            await reader.OfferAsideAsync();
+        }
+        for (var message = 0; message < 3; message++)
+        {
+            Assert.Equal(Received.Message, await reader.ReceiveAsync());
+            Count(KeepAlive.Patience);
+        }
+        Assert.False(_client.WasCutOff.Task.IsCompleted);
+    }
+
+    [Fact]
     public async Task A_client_that_takes_what_waits_is_there_however_slowly()
     {
         using var slow = new SlowStream();
