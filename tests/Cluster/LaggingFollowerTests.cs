@@ -12,6 +12,9 @@ public sealed class LaggingFollowerTests
     /// <summary>Of <see cref="Value"/>: more than the 8 MiB that any snapshot is held back for here, less than the 32 after which the next is due.</summary>
     private const int SetsBehindSnapshot = 12;
 
+    /// <summary>Or a node that takes none would fill the machine's memory.</summary>
+    private const int MaxSetsToSnapshot = 1_000;
+
     private static readonly string Value = new('v', 1_000_000);
 
     [Fact]
@@ -58,8 +61,11 @@ public sealed class LaggingFollowerTests
     private static async Task<string> WriteBehindNextSnapshot(TestClient writer, NodeProcess leader)
     {
         var before = Newest();
-        while (Newest() == before)
+        for (var sets = 0; Newest() == before; sets++)
+        {
+            Assert.True(sets < MaxSetsToSnapshot, "No snapshot comes.");
             await Write(writer, 1);
+        }
         var taken = Newest()!;
         await Write(writer, SetsBehindSnapshot);
         return taken;
