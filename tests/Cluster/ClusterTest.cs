@@ -12,6 +12,9 @@ public abstract class ClusterTest(ITestOutputHelper output) : IAsyncLifetime
 {
     protected const string Password = "correct horse";
 
+    /// <summary>Variables with which requests go on waiting while a test takes the majority away.</summary>
+    protected static readonly ImmutableDictionary<string, string> Patient = NodeSettings.With(("ADVO_ISOLATION_MS", "60000"), ("ADVO_REQUEST_TIMEOUT_MS", "60000"));
+
     private TestCluster? _cluster;
 
     protected TestCluster Cluster => _cluster ?? throw new InvalidOperationException("The cluster is not started yet.");
@@ -47,6 +50,13 @@ public abstract class ClusterTest(ITestOutputHelper output) : IAsyncLifetime
         others.ForEach(static node => node.Pause());
         return others;
     }
+
+    protected Task UntilPending(NodeProcess node, int requests) =>
+        Eventually.Until($"{requests} requests wait for the log", async () => (await node.Status())?.Pending == requests, seen: () => Cluster.Output);
+
+    /// <summary>Whoever leads by then says so.</summary>
+    protected Task UntilGivenUp(NodeProcess silent, TimeSpan timeout) =>
+        Eventually.Until($"{silent.Name} is given up", () => Cluster.Output.Contains($"Node {silent.Name} is silent", StringComparison.Ordinal), timeout, () => Cluster.Output);
 
     /// <summary>Sends SIGTERM, and waits until the node says that it stops.</summary>
     protected static async Task BeginStop(NodeProcess node)

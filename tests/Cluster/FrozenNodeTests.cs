@@ -19,7 +19,7 @@ public sealed class FrozenNodeTests(ITestOutputHelper output) : ClusterTest(outp
         var token = (await frozen.Receive()).Json().Number("token");
 
         follower.Pause();
-        await Eventually.Until("whoever leads gives it up", () => Cluster.Output.Contains($"Node {follower.Name} is silent", StringComparison.Ordinal), LostWithin, () => Cluster.Output);
+        await UntilGivenUp(follower, LostWithin);
         Assert.Equal("lock_held", (await other.Lock("l")).Text("code"));
         Assert.True((await other.Ask(new { action = "unlock", key = "l", if_token = token })).Succeeded());
         Assert.True((await other.Lock("l")).Number("token") > token);

@@ -10,8 +10,7 @@ public sealed class GetsInLogTests(ITestOutputHelper output) : ClusterTest(outpu
     private const string Get = """{"action":"get","key":"n"}""";
     private const string Increment = """{"action":"increment","key":"n"}""";
 
-    protected override ImmutableDictionary<string, string> Variables =>
-        NodeSettings.With(("ADVO_ISOLATION_MS", "60000"), ("ADVO_REQUEST_TIMEOUT_MS", "60000"));
+    protected override ImmutableDictionary<string, string> Variables => Patient;
 
     [Fact]
     public async Task They_are_on_their_way_together_and_keep_their_places_through_a_change_of_leader()
@@ -23,7 +22,7 @@ public sealed class GetsInLogTests(ITestOutputHelper output) : ClusterTest(outpu
         leader.Pause();
 
         await client.SendTogether(Increment, Get, Get, Increment, Get);
-        await Eventually.Until("two increments and two runs of gets wait", async () => await follower.Status() is { Pending: 4 }, seen: () => Cluster.Output);
+        await UntilPending(follower, 4); // two increments and two runs of gets
         leader.Kill();
         third.Resume();
 

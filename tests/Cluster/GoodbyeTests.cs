@@ -9,8 +9,7 @@ public sealed class GoodbyeTests(ITestOutputHelper output) : ClusterTest(output)
 {
     private const int Goodbye = 1000;
 
-    protected override ImmutableDictionary<string, string> Variables =>
-        NodeSettings.With(("ADVO_ISOLATION_MS", "60000"), ("ADVO_REQUEST_TIMEOUT_MS", "60000"));
+    protected override ImmutableDictionary<string, string> Variables => Patient;
 
     [Fact]
     public async Task Who_has_the_answer_to_its_goodbye_has_no_locks_on_any_node()
@@ -61,9 +60,9 @@ public sealed class GoodbyeTests(ITestOutputHelper output) : ClusterTest(output)
         Assert.Equal(0, await follower.WaitForExit());
     }
 
-    private static async Task SayGoodbye(RawWebSocket client, NodeProcess node)
+    private async Task SayGoodbye(RawWebSocket client, NodeProcess node)
     {
         await client.Close(Goodbye);
-        await Eventually.Until("the end of the session waits for the log", async () => await node.Status() is { Pending: > 0 });
+        await UntilPending(node, 1);
     }
 }

@@ -118,7 +118,7 @@ public sealed class LockQueueTests(ITestOutputHelper output) : ClusterTest(outpu
         Assert.Equal(2, await Waiting());
 
         follower.Pause();
-        await Eventually.Until("the node is given up", () => Cluster.Output.Contains($"Node {follower.Name} is silent", StringComparison.Ordinal), FailoverTimeout);
+        await UntilGivenUp(follower, FailoverTimeout);
         await Eventually.Until("its client has lost the place", async () => await Waiting() == 1, seen: () => Cluster.Output);
         var unlocked = (await holder.Unlock("l")).Number("index");
         await ServeInOrder(queue, unlocked);

@@ -12,8 +12,7 @@ public sealed class OvertakingTests(ITestOutputHelper output) : ClusterTest(outp
     private const int BulkSets = 50;
     private static readonly string BulkValue = new('v', 66_000);
 
-    protected override ImmutableDictionary<string, string> Variables =>
-        NodeSettings.With(("ADVO_ISOLATION_MS", "60000"), ("ADVO_REQUEST_TIMEOUT_MS", "60000"));
+    protected override ImmutableDictionary<string, string> Variables => Patient;
 
     [Theory]
     [InlineData(false)]

@@ -7,8 +7,7 @@ namespace AdvoCache.Tests.Cluster;
 /// <summary>Other tenants wait behind the writes that are on their way, and they take memory. While no majority answers, those can be counted.</summary>
 public sealed class WritesInFlightTests(ITestOutputHelper output) : ClusterTest(output)
 {
-    protected override ImmutableDictionary<string, string> Variables =>
-        NodeSettings.With(("ADVO_ISOLATION_MS", "60000"), ("ADVO_REQUEST_TIMEOUT_MS", "60000"));
+    protected override ImmutableDictionary<string, string> Variables => Patient;
 
     [Fact]
     public async Task A_connection_has_four_scans_on_their_way_and_the_others_follow()
@@ -101,7 +100,4 @@ public sealed class WritesInFlightTests(ITestOutputHelper output) : ClusterTest(
         for (var i = 0; i < requests; i++)
             Assert.True((await client.Receive(Eventually.DefaultTimeout)).Json().Succeeded());
     }
-
-    private Task UntilPending(NodeProcess node, int writes)
-        => Eventually.Until($"{writes} wait", async () => (await node.Status())?.Pending == writes, seen: () => Cluster.Output);
 }
